@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -23,66 +23,59 @@ func TestUsageExamples(t *testing.T) {
 	const gib = 1 << 30
 
 	cases := map[string]struct {
-		meter    pricing.Meter
+		meter    meter.Name
 		rate     money.Micros
 		margin   money.Margin
 		period   tick.ActivePeriod
-		measured charge.Measurement
+		measured charge.Scaled
 		line     string
 	}{
 		"Opening": {
-			pricing.MeterCPUHour, 31000,
+			meter.CPUHour, 31000,
 			money.Margin{FactorMilli: &factor},
 			tick.ActivePeriod{ActivatedAt: minute(15)},
-			charge.Measurement{Cores: big.NewRat(5, 2)},
+			charge.Scaled{Int: *big.NewInt(25), Digits: 1},
 			"| 2.5 cores for an hour, activated at minute 15; rate 31000, factor 1150 |",
 		},
 		"Memory": {
-			pricing.MeterRAMGbHour, 4000,
+			meter.RAMGbHour, 4000,
 			money.Margin{AbsoluteMicros: &plus},
 			tick.ActivePeriod{ActivatedAt: minute(0)},
-			charge.Measurement{Bytes: big.NewRat(3*gib, 1)},
+			charge.Scaled{Int: *big.NewInt(3 * gib)},
 			"| 3 GiB for an hour; rate 4000, plus 200 |",
 		},
 		"Ending": {
-			pricing.MeterRAMGbHour, 4000,
+			meter.RAMGbHour, 4000,
 			money.Margin{AbsoluteMicros: &plus},
 			tick.ActivePeriod{ActivatedAt: minute(0), DeactivatedAt: minute(45)},
-			charge.Measurement{Bytes: big.NewRat(3*gib, 1)},
+			charge.Scaled{Int: *big.NewInt(3 * gib)},
 			"| the same, ended at minute 45 |",
 		},
 		"Volume": {
-			pricing.MeterPVGbHour, 120,
+			meter.PVGbHour, 120,
 			money.Margin{},
 			tick.ActivePeriod{ActivatedAt: minute(0)},
-			charge.Measurement{PVByteHours: big.NewRat(10*gib, 1)},
+			charge.Scaled{Int: *big.NewInt(10 * gib)},
 			"| 10 GiB of volume for an hour; rate 120 |",
 		},
 		"Network": {
-			pricing.MeterNetworkGb, 90000,
+			meter.NetworkGb, 90000,
 			money.Margin{},
 			tick.ActivePeriod{ActivatedAt: minute(0)},
-			charge.Measurement{NetworkBytes: big.NewRat(2*gib, 1)},
+			charge.Scaled{Int: *big.NewInt(2 * gib)},
 			"| 1.5 GiB sent and 0.5 GiB received; rate 90000 |",
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			field, _ := tc.meter.Field()
-			meter := charge.Meter{Name: tc.meter, Margin: tc.margin}
-			terms, err := charge.NewTerms(nil, []charge.Meter{meter})
+			m := charge.Meter{Name: tc.meter, Margin: tc.margin}
+			terms, err := charge.NewTerms(nil, []charge.Meter{m})
 			if err != nil {
 				t.Fatal(err)
 			}
-			m := tc.measured
-			m.Start, m.End, m.BookID = minute(0), minute(60), 1
-			for _, quantity := range []**big.Rat{&m.Cores, &m.GPUs, &m.Bytes, &m.PVByteHours, &m.NetworkBytes} {
-				if *quantity == nil {
-					*quantity = new(big.Rat)
-				}
-			}
-			books := charge.PriceBooks{1: {ID: 1, Rates: pricing.ParsedRates{field: tc.rate}}}
-			l, err := charge.NewBill(terms, tc.period, true).Line(m, hour, meter, books)
+			a := &charge.Allocation{Start: minute(0), End: minute(60), BookID: 1, Readings: []charge.Reading{{Meter: new(meter.Lookup(tc.meter)), Used: tc.measured}}}
+			books := charge.PriceBooks{1: {ID: 1, Rates: charge.Rates{tc.meter: tc.rate}}}
+			l, err := charge.NewBill(terms, tc.period, true).Line(a, hour, m, books)
 			if err != nil {
 				t.Fatal(err)
 			}

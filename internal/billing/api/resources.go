@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A responder computes and writes the report of one request.
@@ -100,7 +100,7 @@ func parseExplanation(p *parameters) responder {
 	q := explain.Request{
 		Subscription: required(p, "subscription", parseSubscription),
 		Period:       required(p, "period", p.parsePeriod),
-		Meter:        optional(p, "meter", "", oneOf(charge.Sources()...)),
+		Meter:        optional(p, "meter", "", oneOf(meter.Sources()...)),
 	}
 	return respondJSON(func(ctx context.Context, from Reports) (any, error) {
 		r, err := from.Explain(ctx, q)

@@ -17,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -314,11 +314,11 @@ func TestExplain(t *testing.T) {
 	_, settings := newFixture(t)
 	cases := map[string]struct {
 		subscription, period string
-		source               pricing.Meter
+		source               meter.Name
 	}{
 		"month":      {"team-a/orders", "2026-04", ""},
-		"usage-hour": {"team-a/orders", "2026-04-01T10", pricing.MeterCPUHour},
-		"fee-hour":   {orders, "2026-04-01T09:00:00Z", pricing.MeterSubscription},
+		"usage-hour": {"team-a/orders", "2026-04-01T10", meter.CPUHour},
+		"fee-hour":   {orders, "2026-04-01T09:00:00Z", meter.Subscription},
 		"nothing":    {orders, "2026-04-02", ""},
 	}
 	for name, tc := range cases {

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"math/big"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,7 +16,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
 // A chargeCursor streams stored charges, ordered by UID and hour.
@@ -63,11 +65,11 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 			different = append(different, fmt.Sprintf("%s is %s, should be %s", what, got, want))
 		}
 	}
-	differ("amount", strconv.FormatInt(int64(want.Amount), 10), strconv.FormatInt(got.AmountMicros, 10))
+	differ("amount", strconv.FormatInt(int64(want.Amount), 10), strconv.FormatInt(int64(got.Amount), 10))
 	differ("quantity", decimal(recordedQuantity(want)), decimal(got.Quantity))
-	differ("unit price", price(want.UnitPrice), price(got.UnitPriceMicros))
-	differ("price book", strconv.FormatInt(want.BookID, 10), strconv.FormatInt(got.PricebookID, 10))
-	if want.Source != pricing.MeterSubscription || want.Currency != "" { // A fee's currency is known only if its Offering sets one.
+	differ("unit price", price(want.UnitPrice), price(got.UnitPrice))
+	differ("price book", strconv.FormatInt(want.BookID, 10), strconv.FormatInt(got.BookID, 10))
+	if want.Source != meter.Subscription || want.Currency != "" { // A fee's currency is known only if its Offering sets one.
 		differ("currency", strconv.Quote(want.Currency), strconv.Quote(got.Currency))
 	}
 
@@ -99,7 +101,7 @@ func detailsOf(row postgres.RecordedCharge) (charge.Details, error) {
 
 // recordedQuantity returns the quantity at the precision of the database column.
 func recordedQuantity(row charge.Row) *big.Rat {
-	if row.Source == pricing.MeterSubscription {
+	if row.Source == meter.Subscription {
 		return row.Quantity
 	}
 	return truncateQuantity(row.Quantity)
@@ -110,7 +112,7 @@ func truncateQuantity(q *big.Rat) *big.Rat {
 	return new(big.Rat).SetFrac(charge.DecimalQuantity(q), scale)
 }
 
-func price[T ~int64](p *T) string {
+func price(p *money.Micros) string {
 	if p == nil {
 		return "several"
 	}
@@ -150,13 +152,13 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 		return nil
 	}
 
-	bySource := make(map[pricing.Meter]postgres.RecordedCharge, len(stored))
+	bySource := make(map[meter.Name]postgres.RecordedCharge, len(stored))
 	for _, row := range stored {
-		bySource[pricing.Meter(row.Source)] = row
+		bySource[row.Source] = row
 	}
 	for _, want := range computed {
 		got, found := bySource[want.Source]
-		if !expected && (!found || want.Source != pricing.MeterSubscription) {
+		if !expected && (!found || want.Source != meter.Subscription) {
 			continue
 		}
 		delete(bySource, want.Source)
@@ -164,7 +166,7 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 			return err
 		}
 		if !found {
-			v.reportDifference(t, window, string(want.Source), fmt.Sprintf("has no final row, should be %d micros", want.Amount))
+			v.reportDifference(t, window, want.Source, fmt.Sprintf("has no final row, should be %d micros", want.Amount))
 			continue
 		}
 		v.result.Rows++
@@ -176,10 +178,14 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 			v.reportDifference(t, window, got.Source, d)
 		}
 	}
-	for _, source := range charge.Sources() {
-		if row, left := bySource[source]; left {
+	if len(bySource) == 0 {
+		return nil
+	}
+	slices.SortFunc(stored, func(a, b postgres.RecordedCharge) int { return meter.Compare(a.Source, b.Source) })
+	for _, row := range stored {
+		if _, left := bySource[row.Source]; left {
 			v.result.Rows++
-			v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, should have none", row.AmountMicros))
+			v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, should have none", row.Amount))
 		}
 	}
 	return nil
@@ -190,11 +196,11 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 func (v *verification) reportUnrecorded(t *versionSpan, window time.Time, stored []postgres.RecordedCharge) {
 	for _, row := range stored {
 		v.result.Rows++
-		v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, and no version of such a Subscription is recorded", row.AmountMicros))
+		v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, and no version of such a Subscription is recorded", row.Amount))
 	}
 }
 
-func (v *verification) reportDifference(t *versionSpan, window time.Time, source, what string) {
+func (v *verification) reportDifference(t *versionSpan, window time.Time, source meter.Name, what string) {
 	v.result.Differences++
 	if v.result.Differences > maxShown {
 		return

@@ -54,7 +54,7 @@ func chargedHours(ctx context.Context, s Settings, q Request) (hourSet, error) {
 		if err != nil {
 			return nil, err
 		}
-		if h := row.Window.UTC(); row.AmountMicros != 0 && !seen[h] {
+		if h := row.Window.UTC(); row.Amount != 0 && !seen[h] {
 			seen[h] = true
 			ranges = append(ranges, postgres.Hours{First: h, End: h.Add(hour.Length)})
 		}

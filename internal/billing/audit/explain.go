@@ -9,15 +9,14 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // An ExplainRequest selects the charges to explain.
 type ExplainRequest struct {
 	Subscription string // NAMESPACE/NAME or a UID.
 	Period       Period
-	Source       pricing.Meter // Empty for all.
+	Source       meter.Name // Empty for all.
 }
 
 // Explain prints a breakdown of charges. For a month or day it lists the hourly
@@ -68,16 +67,12 @@ func chargesOf(ctx context.Context, db postgres.DB, clusterID, uid string, q Exp
 		if err != nil {
 			return nil, err
 		}
-		if q.Source == "" || row.Source == string(q.Source) {
+		if q.Source == "" || row.Source == q.Source {
 			rows = append(rows, row)
 		}
 	}
-	order := charge.Sources()
 	slices.SortStableFunc(rows, func(a, b postgres.RecordedCharge) int {
-		return cmp.Or(
-			a.Window.Compare(b.Window),
-			cmp.Compare(slices.Index(order, pricing.Meter(a.Source)), slices.Index(order, pricing.Meter(b.Source))),
-		)
+		return cmp.Or(a.Window.Compare(b.Window), meter.Compare(a.Source, b.Source))
 	})
 	return rows, nil
 }

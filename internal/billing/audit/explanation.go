@@ -13,8 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -55,17 +55,17 @@ type FeeSteps struct {
 // OpenCost's usage records.
 type UsageSteps struct {
 	Meter           charge.Meter
-	Lines           []UsageLine          // At most maxLines.
-	Count, Unrated  int                  // All allocations, and those without a rate.
-	Quantity, Exact *big.Rat             // Exact is the amount in micros before rounding.
-	Cluster         *postgres.UsageClaim // The cluster's totals; nil until the hour is final.
+	Lines           []UsageLine   // At most maxLines.
+	Count, Unrated  int           // All allocations, and those without a rate.
+	Quantity, Exact *big.Rat      // Exact is the amount in micros before rounding.
+	Cluster         *charge.Claim // The cluster's totals; nil until the hour is final.
 }
 
 // A UsageLine is the contribution of one allocation.
 type UsageLine struct {
 	charge.Line
 
-	Name, Currency string
+	Name, Namespace, Currency string
 }
 
 // An explainer reads the allocations and charges of one cluster.
@@ -122,14 +122,14 @@ func (e explainer) addSteps(ctx context.Context, sub postgres.NamedSubscription,
 		return err
 	}
 	b := charge.NewBill(terms, activePeriod(sub), len(sources) > 0)
-	if c.Stored.Source == string(pricing.MeterSubscription) {
+	if c.Stored.Source == meter.Subscription {
 		return c.addFeeSteps(b)
 	}
-	meter, billed := b.Meter(pricing.Meter(c.Stored.Source))
+	m, billed := b.Meter(c.Stored.Source)
 	if !billed {
 		return nil
 	}
-	if c.Usage, err = e.usageSteps(ctx, b, meter, sources, c.Stored.Window); err != nil {
+	if c.Usage, err = e.usageSteps(ctx, b, m, sources, c.Stored.Window); err != nil {
 		return err
 	}
 	c.Recomputed, err = money.Floor(c.Usage.Exact)
@@ -152,7 +152,7 @@ func (c *ExplainedCharge) addFeeSteps(b charge.Bill) error {
 	}
 	c.Fee = &FeeSteps{Terms: terms, Earlier: fee.Ticks(c.Stored.Window)}
 	c.Fee.ChargedUntil, _ = fee.Snap()
-	if c.Fee.Pending = !c.Stored.Finalized && c.Stored.AmountMicros == 0 && due.Ticks > 0; c.Fee.Pending {
+	if c.Fee.Pending = !c.Stored.Finalized && c.Stored.Amount == 0 && due.Ticks > 0; c.Fee.Pending {
 		return nil
 	}
 	c.Fee.Count, c.Recomputed = due.Ticks, due.Amount
@@ -162,22 +162,32 @@ func (c *ExplainedCharge) addFeeSteps(b charge.Bill) error {
 	return nil
 }
 
-func (e explainer) usageSteps(ctx context.Context, b charge.Bill, meter charge.Meter, sources []charge.Source, window time.Time) (*UsageSteps, error) {
-	stored, err := postgres.RecordedPriceBooks(ctx, e.db, e.ClusterID)
+func (e explainer) usageSteps(ctx context.Context, b charge.Bill, m charge.Meter, sources []charge.Source, window time.Time) (*UsageSteps, error) {
+	books, err := postgres.RecordedPriceBooks(ctx, e.db, e.ClusterID)
 	if err != nil {
 		return nil, err
 	}
-	books := objects.PriceBooks(stored)
-	u := &UsageSteps{Meter: meter, Quantity: new(big.Rat), Exact: new(big.Rat)}
-	for m, err := range postgres.Measurements(ctx, e.db, e.Scope, window) {
+	claims, err := postgres.UsageClaims(ctx, e.db, e.Scope, window)
+	if err != nil {
+		return nil, err
+	}
+	q := postgres.AllocationQuery{Scope: e.Scope, Meters: []meter.Name{m.Name}, Requested: []meter.Name{m.Name}, Named: true}
+	allocations, err := postgres.OpenAllocations(ctx, e.db, q, postgres.Hours{First: window, End: window.Add(hour.Length)})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = allocations.Close() }() // Next returns the errors of the only hour.
+
+	u := &UsageSteps{Meter: m, Quantity: new(big.Rat), Exact: new(big.Rat), Cluster: claims[m.Name]}
+	for a, err := range allocations.Next {
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("cannot read the allocations of hour %s: %w", window.Format(time.RFC3339), err)
 		}
-		measured := objects.Measurement(m)
-		if !measured.SelectedBy(sources) {
+		workload := a.Workload()
+		if !workload.SelectedBy(sources) {
 			continue
 		}
-		l, err := b.Line(measured, window, meter, books)
+		l, err := b.Line(&a.Allocation, window, m, books)
 		if err != nil {
 			return nil, err
 		}
@@ -188,14 +198,8 @@ func (e explainer) usageSteps(ctx context.Context, b charge.Bill, meter charge.M
 			u.Unrated++
 		}
 		if u.Count++; u.Count <= maxLines {
-			u.Lines = append(u.Lines, UsageLine{Line: l, Name: m.Name, Currency: books[l.BookID].Currency})
+			u.Lines = append(u.Lines, UsageLine{Line: l, Name: a.Name(), Namespace: workload.Namespace, Currency: books[l.BookID].Currency})
 		}
 	}
-	claims, err := postgres.UsageClaims(ctx, e.db, e.Scope, window)
-	for _, claim := range claims {
-		if claim.Meter == string(meter.Name) {
-			u.Cluster = &claim
-		}
-	}
-	return u, err
+	return u, nil
 }

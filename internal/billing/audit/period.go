@@ -2,13 +2,12 @@ package audit
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Period is a UTC month, day or hour. End is exclusive.
@@ -58,9 +57,9 @@ func ParsePeriod(text string) (Period, error) {
 }
 
 // ParseSource validates a charge source. The empty string selects all sources.
-func ParseSource(text string) (pricing.Meter, error) {
-	if text != "" && !slices.Contains(charge.Sources(), pricing.Meter(text)) {
-		return "", fmt.Errorf("cannot explain %q: SOURCE must be one of %v", text, charge.Sources())
+func ParseSource(text string) (meter.Name, error) {
+	if text != "" && !meter.Known(meter.Name(text)) {
+		return "", fmt.Errorf("cannot explain %q: SOURCE must be one of %v", text, meter.Sources())
 	}
-	return pricing.Meter(text), nil
+	return meter.Name(text), nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -45,7 +46,7 @@ func (p *printer) heading(sub postgres.NamedSubscription, earlier []postgres.Nam
 // sums prints the non-zero hourly charges and the totals by source and currency.
 func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 	type key struct {
-		source   string
+		source   meter.Name
 		currency string
 	}
 	sums := map[key]*big.Int{}
@@ -55,11 +56,11 @@ func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 		if sums[k] == nil {
 			sums[k] = new(big.Int)
 		}
-		amount := big.NewInt(row.AmountMicros)
+		amount := big.NewInt(int64(row.Amount))
 		sums[k].Add(sums[k], amount)
 		total.Add(total, amount)
-		if row.AmountMicros != 0 {
-			p.linef("  %s  %-12s %20d micros  %s%s", instant(row.Window), row.Source, row.AmountMicros, row.Currency, provisionalSuffix(row))
+		if row.Amount != 0 {
+			p.linef("  %s  %-12s %20d micros  %s%s", instant(row.Window), row.Source, row.Amount, row.Currency, provisionalSuffix(row))
 		}
 	}
 
@@ -67,12 +68,8 @@ func (p *printer) sums(rows []postgres.RecordedCharge, period Period) {
 	for k := range sums {
 		keys = append(keys, k)
 	}
-	order := charge.Sources()
 	slices.SortFunc(keys, func(a, b key) int {
-		return cmp.Or(
-			cmp.Compare(slices.Index(order, pricing.Meter(a.source)), slices.Index(order, pricing.Meter(b.source))),
-			cmp.Compare(a.currency, b.currency),
-		)
+		return cmp.Or(meter.Compare(a.source, b.source), cmp.Compare(a.currency, b.currency))
 	})
 	p.linef("")
 	for _, k := range keys {
@@ -93,10 +90,10 @@ func mixesCurrencies(rows []postgres.RecordedCharge) bool {
 	currencies := map[string]bool{}
 	for _, row := range rows {
 		switch {
-		case row.AmountMicros == 0:
+		case row.Amount == 0:
 		case row.Currency != "":
 			currencies[row.Currency] = true
-		case row.Source != string(pricing.MeterSubscription):
+		case row.Source != meter.Subscription:
 			return true
 		}
 	}
@@ -112,13 +109,13 @@ func provisionalSuffix(row postgres.RecordedCharge) string {
 }
 
 // measured prints the contribution of one allocation.
-func (p *printer) measured(name string, meter charge.Meter, l charge.Line, currency string) {
-	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", name, l.Namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)
-	if meter.Name == pricing.MeterCPUHour && l.CPUOverWindow && l.End.Sub(l.Start) < time.Hour {
-		p.linef("              %s cores averaged over the whole hour, so the run time is already included", decimal(l.Cores))
+func (p *printer) measured(m charge.Meter, l UsageLine) {
+	p.linef("  Measured    %s in %s, %s to %s, %d of %d seconds billable", l.Name, l.Namespace, instant(l.Start), instant(l.End), l.SpanSeconds, l.WholeSeconds)
+	if l.WindowAverage != nil && l.End.Sub(l.Start) < time.Hour {
+		p.linef("              %s %s averaged over the whole hour, so the run time is already included", decimal(l.WindowAverage), meter.Lookup(m.Name).ValueUnit)
 	}
 	switch {
-	case meter.Basis == pricing.BasisUsage || l.SpanSeconds == 0:
+	case m.Basis == pricing.BasisUsage || l.SpanSeconds == 0:
 	case l.Requested == nil:
 		p.linef("              no request was recorded, so the usage counts")
 	default:
@@ -133,12 +130,12 @@ func (p *printer) measured(name string, meter charge.Meter, l charge.Line, curre
 		return
 	}
 	p.linef("              %s x %s = %s micros (price book %d: rate %d, with the margin %d)",
-		decimal(l.Quantity), p.micros(int64(l.Price), currency), decimal(l.Amount), l.BookID, l.Rate, l.Price)
+		decimal(l.Quantity), p.micros(l.Price, l.Currency), decimal(l.Amount), l.BookID, l.Rate, l.Price)
 }
 
 // verdict prints the recomputed amount and whether it matches the stored one.
-func (p *printer) verdict(row postgres.RecordedCharge, micros int64) {
-	if row.AmountMicros == micros {
+func (p *printer) verdict(row postgres.RecordedCharge, micros money.Micros) {
+	if row.Amount == micros {
 		p.linef("  Amount      %d micros, as recorded\n", micros)
 		return
 	}
@@ -146,12 +143,12 @@ func (p *printer) verdict(row postgres.RecordedCharge, micros int64) {
 		p.linef("  Amount      %d micros from what is stored now; the next run will write it\n", micros)
 		return
 	}
-	p.linef("  Amount      %d micros, but %d are recorded: DIFFERENT\n", micros, row.AmountMicros)
+	p.linef("  Amount      %d micros, but %d are recorded: DIFFERENT\n", micros, row.Amount)
 }
 
 // micros formats an amount in currency units with at least two decimals.
-func (*printer) micros(amount int64, currency string) string {
-	text := strings.TrimRight(big.NewRat(amount, 1_000_000).FloatString(6), "0")
+func (*printer) micros(amount money.Micros, currency string) string {
+	text := strings.TrimRight(big.NewRat(int64(amount), 1_000_000).FloatString(6), "0")
 	whole, part, _ := strings.Cut(text, ".")
 	for len(part) < 2 {
 		part += "0"

@@ -3,6 +3,7 @@ package audit
 import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -32,7 +33,7 @@ func (p *printer) explanation(x Explanation, q ExplainRequest) {
 	}
 	for _, s := range x.IdleShares {
 		p.linef("Idle share of %s, billed in addition: %s = %s x %s / the larger of %s measured and %s billed, rounded down",
-			s.Meter, p.micros(int64(s.Amount), s.Currency), p.micros(int64(s.Pool.Idle), s.Currency),
+			s.Meter, p.micros(s.Amount, s.Currency), p.micros(s.Pool.Idle, s.Currency),
 			decimal(s.Units), decimal(s.Pool.Measured), decimal(s.Pool.Billed))
 	}
 }
@@ -40,14 +41,14 @@ func (p *printer) explanation(x Explanation, q ExplainRequest) {
 // steps prints how one charge was computed. Micros are millionths of the currency.
 func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
 	row := c.Stored
-	p.linef("%s: %d micros = %s%s", row.Source, row.AmountMicros, p.micros(row.AmountMicros, row.Currency), provisionalSuffix(row))
+	p.linef("%s: %d micros = %s%s", row.Source, row.Amount, p.micros(row.Amount, row.Currency), provisionalSuffix(row))
 	p.linef("  Offering    %s/%s, version %d", c.Offering.Namespace, c.Offering.Name, c.Offering.ID)
 	switch {
 	case c.Fee != nil:
 		p.feeSteps(c, active)
 	case c.Usage != nil:
 		p.usageSteps(c)
-	case row.Source == string(pricing.MeterSubscription):
+	case row.Source == meter.Subscription:
 		p.linef("  Unexpected row: the Offering has no fee.")
 	default:
 		p.linef("  Unexpected row: the Subscription is not billed for this meter.")
@@ -58,7 +59,7 @@ func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
 // of each of its periods (ticks), so it lists the boundaries in the hour.
 func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 	row, fee := c.Stored, c.Fee
-	p.linef("  Price       %s a tick, period %s, aligned to %s", p.micros(int64(fee.Terms.PriceMicros), row.Currency), fee.Terms.Period, fee.Terms.Period.Alignment())
+	p.linef("  Price       %s a tick, period %s, aligned to %s", p.micros(fee.Terms.PriceMicros, row.Currency), fee.Terms.Period, fee.Terms.Period.Alignment())
 	if active.Ended() {
 		p.linef("  Deactivated %s, charged up to the boundary %s", instant(active.DeactivatedAt), instant(fee.ChargedUntil))
 	}
@@ -76,7 +77,7 @@ func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 	if c.Details.CloseOut {
 		p.linef("  Closed out  written in advance when the Subscription was released")
 	}
-	p.verdict(row, int64(c.Recomputed))
+	p.verdict(row, c.Recomputed)
 }
 
 // usageSteps prints the OpenCost usage records (allocations) behind a charge. Unclaimed
@@ -88,7 +89,7 @@ func (p *printer) usageSteps(c ExplainedCharge) {
 		p.linef("  Basis       %s", u.Meter.Basis)
 	}
 	for _, l := range u.Lines {
-		p.measured(l.Name, u.Meter, l.Line, l.Currency)
+		p.measured(u.Meter, l)
 	}
 	if more := u.Count - len(u.Lines); more > 0 {
 		p.linef("              ... and %d more", more)
@@ -99,5 +100,5 @@ func (p *printer) usageSteps(c ExplainedCharge) {
 	}
 	p.linef("  Quantity    %s", decimal(u.Quantity))
 	p.linef("  Exact       %s micros, rounded down once", decimal(u.Exact))
-	p.verdict(c.Stored, int64(c.Recomputed))
+	p.verdict(c.Stored, c.Recomputed)
 }

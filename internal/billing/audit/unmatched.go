@@ -8,14 +8,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // unmatchedSources returns the entries of spec.usageSources that selected no workload
 // while the Subscription was active in the period, which often indicates a typo. It
 // returns none if no usage at all is stored for those hours, as after it has expired.
 func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubscription, q ExplainRequest) ([]string, error) {
-	if sub.ActivatedAt == nil || q.Source == pricing.MeterSubscription {
+	if sub.ActivatedAt == nil || q.Source == meter.Subscription {
 		return nil, nil
 	}
 	hours := postgres.Hours{First: latest(q.Period.Start, hour.Of(*sub.ActivatedAt)), End: q.Period.End}
@@ -30,12 +30,12 @@ func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubsc
 	collected := false
 	for first := hours.First; first.Before(hours.End) && len(pending) > 0; first = first.Add(batchHours * hour.Length) {
 		batch := postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}
-		err := postgres.EachWorkload(ctx, e.db, e.Scope, batch, func(w postgres.Workload) {
+		for w, err := range postgres.Workloads(ctx, e.db, e.Scope, batch) {
+			if err != nil {
+				return nil, err
+			}
 			collected = true
-			maps.DeleteFunc(pending, func(_ string, s charge.Source) bool { return s.Selects(charge.Workload(w)) })
-		})
-		if err != nil {
-			return nil, err
+			maps.DeleteFunc(pending, func(_ string, s charge.Source) bool { return s.Selects(w) })
 		}
 	}
 	if !collected {

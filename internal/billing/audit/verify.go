@@ -120,11 +120,9 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	if err != nil || !ok {
 		return v.result, err
 	}
-	recorded, err := postgres.RecordedPriceBooks(ctx, pool, s.ClusterID)
-	if err != nil {
+	if v.books, err = postgres.RecordedPriceBooks(ctx, pool, s.ClusterID); err != nil {
 		return v.result, err
 	}
-	v.books = objects.PriceBooks(recorded)
 	if v.spans, err = loadSpans(ctx, pool, s.ClusterID, q.UID, hours); err != nil {
 		return v.result, err
 	}
@@ -208,8 +206,7 @@ func (v *verification) nextHour(ctx context.Context, uid string, from time.Time)
 			return from, nil
 		}
 	}
-	next, _, err := postgres.NextFinal(ctx, v.rows, v.ClusterID, uid, from)
-	return next, err
+	return postgres.NextFinal(ctx, v.rows, v.ClusterID, uid, from)
 }
 
 func (v *verification) count() {
@@ -228,10 +225,7 @@ func (v *verification) meteredSubscriptions() iter.Seq[postgres.MeteredSubscript
 			if t.usage < 0 {
 				continue
 			}
-			u := postgres.MeteredSubscription{
-				VersionID: t.versionID, ActiveFrom: t.active.ActivatedAt, ActiveTo: t.active.DeactivatedAt, FirstWindow: t.first, EndWindow: t.end,
-				Bases: t.bill.Bases(),
-			}
+			u := postgres.MeteredSubscription{VersionID: t.versionID, Active: t.active, FirstWindow: t.first, EndWindow: t.end, Meters: t.bill.Meters()}
 			if !yield(u) {
 				return
 			}

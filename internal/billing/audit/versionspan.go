@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -11,7 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -44,59 +44,38 @@ func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours
 	if err != nil {
 		return nil, err
 	}
-	changes, err := postgres.VersionChanges(ctx, db, clusterID, uid, hours)
+	histories, err := postgres.VersionHistories(ctx, db, clusterID, uid, hours)
 	if err != nil {
 		return nil, err
 	}
 
 	var all []*versionSpan
 	for _, s := range charged {
-		own := 0
-		for own < len(changes) && changes[own].UID == s.UID {
-			own++
-		}
-		all = append(all, splitByVersion(s, changes[:own], hours)...)
-		changes = changes[own:]
+		all = append(all, splitByVersion(s, histories[s.UID], hours)...)
+		delete(histories, s.UID)
 	}
-	if len(changes) > 0 {
-		return nil, fmt.Errorf("cannot find subscription uid %q, which has charges", changes[0].UID)
+	if len(histories) > 0 {
+		return nil, fmt.Errorf("cannot find subscription uid %q, which has charges", slices.Sorted(maps.Keys(histories))[0])
 	}
 	return all, loadBills(ctx, db, clusterID, all)
 }
 
-// splitByVersion splits hours at each version change. Hours without rows belong to the
-// preceding span, or to the first one. Without any rows, the latest versions apply. An
-// unrecorded Subscription gets one span that expects no charges.
-func splitByVersion(s postgres.ChargedSubscription, changes []postgres.VersionChange, hours postgres.Hours) []*versionSpan {
+// splitByVersion splits hours at each version change. Without any charge, the latest
+// versions apply. An unrecorded Subscription gets one span that expects no charges.
+func splitByVersion(s postgres.ChargedSubscription, history charge.History[postgres.Versions], hours postgres.Hours) []*versionSpan {
 	if s.VersionID == 0 {
 		return []*versionSpan{{uid: s.UID, name: "unrecorded", first: hours.First, end: hours.End, usage: -1}}
 	}
-	if len(changes) == 0 {
-		changes = []postgres.VersionChange{{SubscriptionVersionID: s.VersionID, OfferingVersionID: s.OfferingVersionID}}
+	if len(history) == 0 {
+		history = charge.History[postgres.Versions]{{Version: postgres.Versions{SubscriptionVersionID: s.VersionID, OfferingVersionID: s.OfferingVersionID}}}
 	}
-	var finalEnd time.Time
-	if s.FinalizedThrough != nil {
-		finalEnd = s.FinalizedThrough.Add(hour.Length)
-	}
-
-	parts := make([]*versionSpan, len(changes))
-	for i, c := range changes {
-		t := &versionSpan{
-			uid: s.UID, name: s.Namespace + "/" + s.Name, first: c.FirstWindow, end: hours.End,
-			versionID: c.SubscriptionVersionID, offeringVersionID: c.OfferingVersionID, finalEnd: finalEnd, usage: -1,
+	parts := make([]*versionSpan, len(history))
+	for i, r := range history {
+		parts[i] = &versionSpan{
+			uid: s.UID, name: s.Namespace + "/" + s.Name, active: s.ActivePeriod, finalEnd: s.FinalEnd(), usage: -1,
+			versionID: r.Version.SubscriptionVersionID, offeringVersionID: r.Version.OfferingVersionID,
 		}
-		if s.ActivatedAt != nil {
-			t.active.ActivatedAt = s.ActivatedAt.UTC()
-		}
-		if s.DeactivatedAt != nil {
-			t.active.DeactivatedAt = s.DeactivatedAt.UTC()
-		}
-		if i == 0 {
-			t.first = hours.First
-		} else {
-			parts[i-1].end = t.first
-		}
-		parts[i] = t
+		parts[i].first, parts[i].end = history.Span(i, hours.First, hours.End)
 	}
 	return parts
 }

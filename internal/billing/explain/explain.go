@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -23,7 +24,7 @@ import (
 type Request struct {
 	Subscription string // A uid or NAMESPACE/NAME.
 	Period       bill.Period
-	Meter        pricing.Meter // Empty for all.
+	Meter        meter.Name // Empty for all.
 }
 
 var incompleteReasons = map[audit.Kind]IncompleteHours{
@@ -66,7 +67,7 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 		return Report{}, err
 	}
 	for i, c := range x.Charges {
-		if c.Stored.Source == string(pricing.MeterSubscription) {
+		if c.Stored.Source == meter.Subscription {
 			c.Stored.Currency = cmp.Or(c.Stored.Currency, feeCurrencies[c.Stored.Window.Unix()], bill.UnknownCurrency)
 		}
 		if err := r.addCharge(c); err != nil {
@@ -76,7 +77,7 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 			r.Charges[i].Steps = stepsOf(c, s.Scope)
 		}
 	}
-	if q.Meter != pricing.MeterSubscription {
+	if q.Meter != meter.Subscription {
 		err = r.addIncompleteHours(ctx, s)
 	}
 	return r, err
@@ -97,18 +98,18 @@ func assumedCurrencies(ctx context.Context, s *report.Snapshot, uid string, p bi
 
 func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	row := explained.Stored
-	c := Charge{Hour: row.Window, Meter: row.Source, Quantity: charge.FormatQuantity(row.Quantity), Final: row.Finalized}
+	c := Charge{Hour: row.Window, Meter: string(row.Source), Quantity: charge.FormatQuantity(row.Quantity), Final: row.Finalized}
 	if row.Currency != "" {
-		c.Currency, c.UnitPrice = &row.Currency, (*bill.Micros)(row.UnitPriceMicros)
+		c.Currency, c.UnitPrice = &row.Currency, (*bill.Micros)(row.UnitPrice)
 	}
-	amounts := charge.Row{Amount: money.Micros(row.AmountMicros), Currency: cmp.Or(row.Currency, bill.UnknownCurrency), Details: explained.Details}
+	amounts := charge.Row{Amount: row.Amount, Currency: cmp.Or(row.Currency, bill.UnknownCurrency), Details: explained.Details}
 	err := amounts.EachCurrency(func(currency string, amount money.Micros) error { return c.Amount.Add(currency, bill.Micros(amount)) })
-	meter := r.Meters[c.Meter]
-	err = cmp.Or(err, meter.AddAll(c.Amount), r.Total.AddAll(c.Amount))
+	sums := r.Meters[c.Meter]
+	err = cmp.Or(err, sums.AddAll(c.Amount), r.Total.AddAll(c.Amount))
 	if !c.Final {
 		err = cmp.Or(err, r.Provisional.AddAll(c.Amount))
 	}
-	r.Meters[c.Meter], r.Charges = meter, append(r.Charges, c)
+	r.Meters[c.Meter], r.Charges = sums, append(r.Charges, c)
 	return err
 }
 
@@ -138,7 +139,7 @@ func idleSharesOf(booked []postgres.BookedShare, scope report.Scope) []IdleShare
 }
 
 func stepsOf(c audit.ExplainedCharge, scope report.Scope) *Steps {
-	steps := &Steps{Offering: c.Offering.Namespace + "/" + c.Offering.Name, Reproduced: int64(c.Recomputed) == c.Stored.AmountMicros}
+	steps := &Steps{Offering: c.Offering.Namespace + "/" + c.Offering.Name, Reproduced: c.Recomputed == c.Stored.Amount}
 	if fee := c.Fee; fee != nil {
 		steps.Fee = &Fee{
 			Period: fee.Terms.Period.String(), Alignment: string(fee.Terms.Period.Alignment()), DueAt: append([]time.Time{}, fee.Boundaries...),

@@ -8,28 +8,28 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 // A line is one item of a statement, the invoice of a namespace for a closed month.
 // Exact and Rounded are its amount before and after rounding to the currency's minor
 // unit.
 type line struct {
-	Serial     int64         `json:"serial"`
-	Position   int           `json:"line"`
-	Version    int64         `json:"version"`
-	Period     time.Time     `json:"period"`
-	Meter      pricing.Meter `json:"meter"`
-	Adjustment string        `json:"adjustment"`
-	Exact      money.Micros  `json:"exact"`
-	Rounded    money.Micros  `json:"amount"`
+	Serial     int64        `json:"serial"`
+	Position   int          `json:"line"`
+	Version    int64        `json:"version"`
+	Period     time.Time    `json:"period"`
+	Meter      meter.Name   `json:"meter"`
+	Adjustment string       `json:"adjustment"`
+	Exact      money.Micros `json:"exact"`
+	Rounded    money.Micros `json:"amount"`
 }
 
 // A lineKey identifies a line among those of one Subscription.
 type lineKey struct {
 	month                time.Time
-	meter                pricing.Meter
+	meter                meter.Name
 	currency, adjustment string
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 // A resource collects what is exported for one Subscription, in any order. The name is
@@ -37,15 +37,15 @@ type version struct {
 
 // An adjustment is a credit or correction that is billed in addition to the charges.
 type adjustment struct {
-	ID       string        `json:"id"`
-	Item     int           `json:"item"`
-	Version  int64         `json:"version"`
-	Period   time.Time     `json:"period"`
-	Kind     string        `json:"kind"`
-	Meter    pricing.Meter `json:"meter"`
-	Currency string        `json:"currency"`
-	Amount   money.Micros  `json:"amount"`
-	Reason   string        `json:"reason"`
+	ID       string       `json:"id"`
+	Item     int          `json:"item"`
+	Version  int64        `json:"version"`
+	Period   time.Time    `json:"period"`
+	Kind     string       `json:"kind"`
+	Meter    meter.Name   `json:"meter"`
+	Currency string       `json:"currency"`
+	Amount   money.Micros `json:"amount"`
+	Reason   string       `json:"reason"`
 }
 
 // version returns the version with an id. It is empty until its record is added.

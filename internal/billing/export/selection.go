@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
@@ -45,7 +46,7 @@ type selection struct {
 // A sku is one meter of an Offering.
 type sku struct {
 	offeringUID string
-	meter       pricing.Meter
+	meter       meter.Name
 }
 
 // An account is a namespace and a currency. It gets at most one statement (invoice) per

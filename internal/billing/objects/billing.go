@@ -7,6 +7,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
@@ -29,15 +30,15 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	}
 	var meters []charge.Meter
 	for _, m := range p.ResourcePricing {
-		basis, err := pricing.ParseBasis(pricing.Meter(m.Name), string(m.Basis))
+		basis, err := pricing.ParseBasis(meter.Name(m.Name), string(m.Basis))
 		if err != nil {
 			return charge.Terms{}, err
 		}
-		meter := charge.Meter{Name: pricing.Meter(m.Name), Basis: basis}
+		declared := charge.Meter{Name: meter.Name(m.Name), Basis: basis}
 		if m.Margins != nil {
-			meter.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
+			declared.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
 		}
-		meters = append(meters, meter)
+		meters = append(meters, declared)
 	}
 	terms, err := charge.NewTerms(fee, meters)
 	if err == nil && fee != nil {
@@ -75,35 +76,4 @@ func Sources(specSources []v1alpha1.UsageSource) []charge.Source {
 		}
 	}
 	return sources
-}
-
-// PriceBooks converts stored PriceBook versions and indexes them by id.
-func PriceBooks(rows []postgres.RecordedPriceBook) charge.PriceBooks {
-	books := make(charge.PriceBooks, len(rows))
-	for _, row := range rows {
-		rates := pricing.ParsedRates{}
-		for field, micros := range map[pricing.Field]*int64{
-			pricing.FieldCPUHour:    row.CPUHourMicros,
-			pricing.FieldGPUHour:    row.GPUHourMicros,
-			pricing.FieldRAMGbHour:  row.RAMGbHourMicros,
-			pricing.FieldPVGbHour:   row.PVGbHourMicros,
-			pricing.FieldNetworkGiB: row.NetworkGiBMicros,
-		} {
-			if micros != nil {
-				rates[field] = money.Micros(*micros)
-			}
-		}
-		books[row.ID] = charge.PriceBook{ID: row.ID, Currency: row.Currency, Rates: rates}
-	}
-	return books
-}
-
-// Measurement converts an allocation row.
-func Measurement(m postgres.Measurement) charge.Measurement {
-	return charge.Measurement{
-		Workload: charge.Workload{Namespace: m.Namespace, Controller: m.Controller, ControllerKind: m.ControllerKind, Pod: m.Pod, Matching: m.Rules.Matching},
-		Start:    m.Start, End: m.End, BookID: m.PricebookID, CPUOverWindow: m.Rules.CPUOverWindow,
-		Cores: m.Cores, GPUs: m.GPUs, Bytes: m.Bytes, PVByteHours: m.PVByteHours, NetworkBytes: m.NetworkBytes,
-		RequestedCores: m.RequestedCores, RequestedGPUs: m.RequestedGPUs, RequestedBytes: m.RequestedBytes,
-	}
 }

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -59,7 +60,7 @@ func OfferingTerms(o *v1alpha1.Offering) pricing.Terms {
 		t.Fee = &pricing.Fee{Alignment: string(fee.TickAlignment), Period: fee.Period, PriceMicros: money.Micros(fee.PriceMicros), Currency: fee.Currency}
 	}
 	for _, m := range o.Spec.Pricing.ResourcePricing {
-		item := pricing.Item{Meter: pricing.Meter(m.Name)}
+		item := pricing.Item{Meter: meter.Name(m.Name)}
 		if m.Margins != nil {
 			item.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
 		}

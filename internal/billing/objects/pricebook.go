@@ -3,6 +3,8 @@
 package objects
 
 import (
+	"maps"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
@@ -19,15 +21,16 @@ func PriceBook(b *v1alpha1.PriceBook) pricing.PriceBook {
 		Currency:   b.Spec.Currency,
 	}
 	if r := b.Spec.Rates; r != nil {
-		book.Rates = &pricing.Rates{
-			CPUHour:       r.CPUHour,
-			SpotCPUHour:   r.SpotCPUHour,
-			RAMGbHour:     r.RAMGbHour,
-			SpotRAMGbHour: r.SpotRAMGbHour,
-			PVGbHour:      r.PVGbHour,
-			GPUHour:       r.GPUHour,
-			NetworkGiB:    r.NetworkGiB,
+		book.Rates = pricing.Rates{
+			pricing.FieldCPUHour:       r.CPUHour,
+			pricing.FieldSpotCPUHour:   r.SpotCPUHour,
+			pricing.FieldRAMGbHour:     r.RAMGbHour,
+			pricing.FieldSpotRAMGbHour: r.SpotRAMGbHour,
+			pricing.FieldPVGbHour:      r.PVGbHour,
+			pricing.FieldGPUHour:       r.GPUHour,
+			pricing.FieldNetworkGiB:    r.NetworkGiB,
 		}
+		maps.DeleteFunc(book.Rates, func(_ pricing.Field, text string) bool { return text == "" })
 	}
 	return book
 }

@@ -2,6 +2,7 @@ package objects
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -25,7 +26,7 @@ func TestBook(t *testing.T) {
 	}
 
 	given.Spec.Rates = &v1alpha1.PriceRates{}
-	want.Rates = &pricing.Rates{}
+	want.Rates = pricing.Rates{}
 	if diff := cmp.Diff(want, PriceBook(given)); diff != "" {
 		t.Errorf("PriceBook with empty rates: -want, +got:\n%s", diff)
 	}
@@ -34,10 +35,11 @@ func TestBook(t *testing.T) {
 	for i := range rates.NumField() {
 		name := rates.Type().Field(i).Name
 		rates.Field(i).SetString(name)
-		reflect.ValueOf(want.Rates).Elem().FieldByName(name).SetString(name)
+		field, _, _ := strings.Cut(rates.Type().Field(i).Tag.Get("json"), ",")
+		want.Rates[pricing.Field(field)] = name
 	}
-	if rates.NumField() != reflect.TypeFor[pricing.Rates]().NumField() {
-		t.Errorf("PriceRates has %d fields and pricing.Rates has %d, want equal counts", rates.NumField(), reflect.TypeFor[pricing.Rates]().NumField())
+	if rates.NumField() != len(pricing.Fields()) {
+		t.Errorf("PriceRates has %d fields and pricing.Rates has %d, want equal counts", rates.NumField(), len(pricing.Fields()))
 	}
 	if diff := cmp.Diff(want, PriceBook(given)); diff != "" {
 		t.Errorf("PriceBook with all rates: -want, +got:\n%s", diff)

@@ -18,6 +18,7 @@ type UsageStream struct {
 	count func(window time.Time, u charge.Usage, claimed bool)
 
 	pending postgres.Usage // The next unconsumed row.
+	taken   []charge.Usage
 	done    bool
 	err     error
 }
@@ -50,35 +51,26 @@ func (u *UsageStream) advance() {
 		if u.done || usage.SubscriptionIndex >= 0 {
 			return
 		}
-		u.count(usage.Hour, usageOf(usage), usage.SubscriptionIndex == postgres.Claimed)
-	}
-}
-
-func usageOf(u postgres.Usage) charge.Usage {
-	return charge.Usage{
-		BookID:       u.PricebookID,
-		ShareSeconds: u.ShareSeconds,
-		CoreSeconds:  u.CoreSeconds,
-		GPUSeconds:   u.GPUSeconds,
-		ByteSeconds:  u.ByteSeconds,
-		PVByteHours:  u.PVByteHours,
-		NetworkBytes: u.NetworkBytes,
+		for _, total := range usage.Meters {
+			u.count(usage.Hour, total, usage.SubscriptionIndex == postgres.Claimed)
+		}
 	}
 }
 
 // Take returns the usage of the Subscription at index in the hour that starts at window,
-// and discards earlier rows. It returns nil for a negative index.
+// and discards earlier rows. A negative index has none. The result is valid until the next
+// call.
 func (u *UsageStream) Take(index int, window time.Time) []charge.Usage {
-	var taken []charge.Usage
+	u.taken = u.taken[:0]
 	for !u.done && index >= 0 {
 		a := u.pending
 		if a.SubscriptionIndex > index || a.SubscriptionIndex == index && a.Hour.After(window) {
 			break
 		}
 		if a.SubscriptionIndex == index && a.Hour.Equal(window) {
-			taken = append(taken, usageOf(a))
+			u.taken = append(u.taken, a.Meters...)
 		}
 		u.advance()
 	}
-	return taken
+	return u.taken
 }

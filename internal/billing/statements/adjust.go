@@ -14,8 +14,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -44,8 +43,8 @@ func (q AdjustRequest) Validate() error {
 	if q.Kind == statement.Credit && q.Amount > 0 {
 		errs = append(errs, bill.Invalidf("invalid --amount: a credit is negative, such as --amount=-1.50; to bill more, use --kind correction"))
 	}
-	if q.Meter != "" && !slices.Contains(charge.Sources(), pricing.Meter(q.Meter)) {
-		errs = append(errs, bill.Invalidf("invalid --meter %q: use one of %v, such as --meter cpuHour", q.Meter, charge.Sources()))
+	if q.Meter != "" && !meter.Known(meter.Name(q.Meter)) {
+		errs = append(errs, bill.Invalidf("invalid --meter %q: use one of %v, such as --meter %s", q.Meter, meter.Sources(), meter.Example))
 	}
 	return errors.Join(errs...)
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 var (
@@ -30,7 +30,7 @@ var (
 type chargeSum struct {
 	UID       string
 	VersionID int64
-	Meter     pricing.Meter
+	Meter     meter.Name
 	Currency  string // Empty if unknown.
 	Final     bool
 
@@ -49,7 +49,7 @@ func sumMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]
 		return nil, err
 	}
 	// Usage has no currency only if PriceBooks of several currencies priced it.
-	mixed := func(c chargeSum) bool { return c.Currency == "" && c.Meter != pricing.MeterSubscription }
+	mixed := func(c chargeSum) bool { return c.Currency == "" && c.Meter != meter.Subscription }
 	split, err := sumHours(ctx, snap, spansOf(sums, mixed), true)
 	return append(slices.DeleteFunc(sums, mixed), split...), err
 }

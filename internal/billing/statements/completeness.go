@@ -16,7 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // ReasonNoUsage is a warning: a Subscription pays for usage in hours that OpenCost
@@ -72,7 +72,7 @@ func describe(f audit.Finding) string {
 // unless they have a gap. This saves the audit a second pass over the charges.
 func gaplessFees(sums []chargeSum, month bill.Period) map[string]postgres.Hours {
 	isFee := func(c chargeSum) bool {
-		return c.Final && c.Meter == pricing.MeterSubscription && !c.First.Before(month.From)
+		return c.Final && c.Meter == meter.Subscription && !c.First.Before(month.From)
 	}
 	known, rows := map[string]postgres.Hours{}, map[string]int{}
 	for _, c := range sums {

@@ -167,3 +167,8 @@ interface View {
   controls?: Content;
   body: Content;
 }
+
+/** The server generates this module from the table of meters. */
+declare module '*/meters.js' {
+  export const METERS: Map<string, { name: string; unit: string }>;
+}

@@ -9,11 +9,14 @@ import (
 	"crypto/subtle"
 	"embed"
 	"encoding/json"
+	"fmt"
 	"io/fs"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 //go:embed static
@@ -50,12 +53,23 @@ func NewHandler(o Options) *Handler {
 	mux := http.NewServeMux()
 	handle := func(path string, h http.Handler) { mux.Handle("/"+token+path, http.StripPrefix("/"+token, h)) }
 	handle("/", http.FileServerFS(files))
+	handle("/js/meters.js", http.HandlerFunc(serveMeters))
 	handle("/apis/", o.Reports)
 	handle("/context", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(map[string]any{"now": o.Now().UTC(), "namespaces": o.Namespaces}) //nolint:errchkjson // It fails only if the browser is gone.
 	}))
 	return &Handler{token: token, routes: mux}
+}
+
+// serveMeters writes the module that gives the page the titles and units of the meters.
+func serveMeters(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", "text/javascript; charset=utf-8")
+	fmt.Fprintln(w, "export const METERS = new Map([")
+	for _, name := range meter.Ranked() {
+		fmt.Fprintf(w, "  [%q, { name: %q, unit: %q }],\n", name, meter.Lookup(name).Title, meter.Lookup(name).DisplayUnit)
+	}
+	fmt.Fprintln(w, "]);")
 }
 
 // Path returns the path of the page, which contains the token.

@@ -23,9 +23,11 @@ func TestHandler(t *testing.T) {
 		code                       int
 		body                       string
 	}{
-		"Page":         {reason: "The printed URL opens the page.", path: page, code: 200, body: "<!doctype html>"},
-		"NoSlash":      {reason: "Relative links need the slash.", path: strings.TrimSuffix(page, "/"), code: 307, body: page},
-		"License":      {reason: "The chart library ships with its license.", path: page + "third-party/LICENSES.txt", code: 200, body: "Chart.js Contributors"},
+		"Page":    {reason: "The printed URL opens the page.", path: page, code: 200, body: "<!doctype html>"},
+		"NoSlash": {reason: "Relative links need the slash.", path: strings.TrimSuffix(page, "/"), code: 307, body: page},
+		"License": {reason: "The chart library ships with its license.", path: page + "third-party/LICENSES.txt", code: 200, body: "Chart.js Contributors"},
+		"Meters": {reason: "The page gets the meters in their display order.", path: page + "js/meters.js", code: 200, body: `["cpuHour", { name: "CPU", unit: "core-hours" }],
+  ["ramGbHour", { name: "Memory", unit: "GiB-hours" }],`},
 		"Context":      {reason: "The page learns the scope and the time in UTC.", path: page + "context", code: 200, body: `{"namespaces":["acme"],"now":"2027-01-31T23:30:00Z"}`},
 		"Report":       {reason: "The token is not passed on.", path: page + bills, code: 200, body: "report /" + bills},
 		"Tunnel":       {reason: "A tunnel can have another port.", host: "localhost:9000", path: page + bills, code: 200, body: "report"},

@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	_ "embed"
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
@@ -19,9 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
-	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
 //go:embed sql/versions.sql
@@ -42,10 +39,10 @@ type catalog struct {
 	books    [sides]charge.PriceBooks
 	currency string // For a new fee that has no other.
 
-	offerings map[int64]*offering    // By version id.
-	latest    map[string]*offering   // By uid and by NAMESPACE/NAME.
-	meters    map[pricing.Meter]bool // Those whose usage is repriced.
-	requested map[pricing.Meter]bool // Those of them whose requests are needed.
+	offerings map[int64]*offering  // By version id.
+	latest    map[string]*offering // By uid and by NAMESPACE/NAME.
+	meters    map[meter.Name]bool  // Those whose usage is repriced.
+	requested map[meter.Name]bool  // Those of them whose requests are needed.
 
 	uids          []string // Nil for the whole cluster.
 	subscriptions []*subscription
@@ -65,17 +62,11 @@ func (c *catalog) intern(word string) string {
 // An offering is one stored version of an Offering.
 type offering struct {
 	terms                    [sides]charge.Terms
-	bases                    [sides]pricing.Bases
 	tariffs                  [sides][]*charge.Tariff // Empty unless repriceUsage.
 	repriceFee, repriceUsage bool
-}
 
-// tallies returns how many sides sum their usage separately. Equal bases share a sum.
-func (o *offering) tallies() side {
-	if o.bases[original] == o.bases[proposed] {
-		return 1
-	}
-	return sides
+	// tallies is how many sides sum their usage separately. Equal bases share a sum.
+	tallies side
 }
 
 // A version is one stored version of a Subscription.
@@ -84,51 +75,52 @@ type version struct {
 	properties   *bill.Version
 	subscription *subscription
 	offering     *offering // Nil if none was recorded.
-	validFrom    time.Time
 	sources      []charge.Source
 }
 
 func loadCatalog(ctx context.Context, s *report.Snapshot, q Request) (*catalog, error) {
 	c := &catalog{
 		currency: bill.UnknownCurrency, offerings: map[int64]*offering{}, latest: map[string]*offering{},
-		meters: map[pricing.Meter]bool{}, requested: map[pricing.Meter]bool{}, versions: map[int64]*version{}, words: map[string]string{},
+		meters: map[meter.Name]bool{}, requested: map[meter.Name]bool{}, versions: map[int64]*version{}, words: map[string]string{},
 	}
-	books, err := postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID)
-	if err != nil {
+	if err := c.loadBooks(ctx, s, q.Prices.PriceBook); err != nil {
 		return nil, err
 	}
-	c.setBooks(books, q.Prices.PriceBook)
 	if err := c.loadOfferings(ctx, s, q.Prices); err != nil {
 		return nil, err
 	}
+	var err error
 	if c.uids, err = s.UIDs(ctx, q.Subscription); err != nil {
 		return nil, err
 	}
 	return c, c.loadSubscriptions(ctx, s, q.By)
 }
 
-func (c *catalog) setBooks(stored []postgres.RecordedPriceBook, replacement *PriceBook) {
-	c.books[original], c.books[proposed] = objects.PriceBooks(stored), objects.PriceBooks(stored)
+func (c *catalog) loadBooks(ctx context.Context, s *report.Snapshot, replacement *pricing.Prices) error {
+	stored, err := postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID)
+	if err != nil {
+		return err
+	}
+	c.books = [sides]charge.PriceBooks{stored, stored}
 	if len(stored) > 0 {
-		c.currency = stored[len(stored)-1].Currency
+		c.currency = stored[slices.Max(slices.Collect(maps.Keys(stored)))].Currency
 	}
 	if replacement == nil {
-		return
+		return nil
 	}
-	book := charge.PriceBook{Currency: replacement.Currency, Rates: replacement.Rates}
-	c.currency = book.Currency
-	c.books[proposed][0] = book // For usage that was collected without a PriceBook.
-	for _, b := range stored {
-		c.books[proposed][b.ID] = book
+	book := charge.PriceBook{Currency: replacement.Currency, Rates: charge.RatesOf(replacement.Rates)}
+	c.currency, c.books[proposed] = book.Currency, charge.PriceBooks{0: book} // Zero is for usage without a PriceBook.
+	for id := range stored {
+		c.books[proposed][id] = book
 	}
+	return nil
 }
 
 func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Prices) error {
-	var row postgres.RecordedOffering
-	rows, _ := s.Tx.Query(ctx, "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
-	_, err := pgx.ForEachRow(rows, []any{&row.ID, &row.UID, &row.Namespace, &row.Name, &row.Spec}, func() (err error) {
+	q := postgres.NewQuery("read the Offerings", "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
+	err := postgres.Each(ctx, s.Tx, q, func(row *postgres.RecordedOffering) (err error) {
 		name := row.Namespace + "/" + row.Name
-		stored, _ := objects.RecordedTerms(row) // Invalid terms were never charged, like empty ones.
+		stored, _ := objects.RecordedTerms(*row) // Invalid terms were never charged, like empty ones.
 		changed := stored
 		if replacement, ok := p.Offerings[name]; ok {
 			changed, err = objects.Terms(replacement)
@@ -138,7 +130,7 @@ func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Price
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("cannot read the Offerings: %w", err)
+		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Offerings)) {
 		if c.latest[name] == nil {
@@ -149,9 +141,9 @@ func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Price
 }
 
 // newOffering compares the stored pricing with the proposed one to find what must be
-// recomputed. If usage must, it pairs each meter (such as cpuHour) with the PriceBooks.
+// recomputed. If usage must, it pairs each meter with the PriceBooks.
 func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offering {
-	o := &offering{terms: [sides]charge.Terms{stored, changed}, bases: [sides]pricing.Bases{stored.Bases(), changed.Bases()}}
+	o := &offering{terms: [sides]charge.Terms{stored, changed}, tallies: 1}
 	for _, t := range o.terms {
 		slices.SortFunc(t.Meters, func(a, b charge.Meter) int { return cmp.Compare(a.Name, b.Name) })
 	}
@@ -162,8 +154,11 @@ func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offe
 	}
 	for at, t := range o.terms {
 		for _, m := range t.Meters {
-			m.Name = pricing.Meter(c.intern(string(m.Name)))
+			m.Name = meter.Name(c.intern(string(m.Name)))
 			c.meters[m.Name] = true
+			if stored.Meters.Basis(m.Name) != changed.Meters.Basis(m.Name) {
+				o.tallies = sides
+			}
 			if m.Basis != pricing.BasisUsage {
 				c.requested[m.Name] = true
 			}
@@ -178,18 +173,19 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, key
 	if err != nil {
 		return err
 	}
-	var (
-		id                                int64
-		validFrom                         time.Time
-		activated, deactivated, lastFinal pgtype.Timestamptz
-		offeringUID                       string
-		sources                           []v1alpha1.UsageSource
-		released, superseded              bool
-	)
+	type row struct {
+		postgres.Progress
+
+		ID                   int64
+		ValidFrom            time.Time
+		OfferingUID          string
+		Sources              []v1alpha1.UsageSource
+		Released, Superseded bool
+	}
 	byUID := make(map[string]*subscription, len(properties))
-	rows, _ := s.Tx.Query(ctx, versionsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "uids": c.uids})
-	_, err = pgx.ForEachRow(rows, []any{&id, &validFrom, &activated, &deactivated, &offeringUID, &sources, &lastFinal, &released, &superseded}, func() error {
-		p := properties[id]
+	q := postgres.NewQuery("read the Subscriptions", versionsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "uids": c.uids})
+	return postgres.Each(ctx, s.Tx, q, func(r *row) error {
+		p := properties[r.ID]
 		if p == nil { // Just added, and visible only if the caller's transaction is READ COMMITTED.
 			return nil
 		}
@@ -198,19 +194,14 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, key
 			sub = &subscription{uid: p.UID, feeCurrency: c.currency}
 			byUID[p.UID], c.subscriptions = sub, append(c.subscriptions, sub)
 		}
-		v := &version{id: id, properties: p, subscription: sub, offering: c.latest[cmp.Or(offeringUID, p.Offering)], validFrom: validFrom, sources: objects.Sources(sources)}
-		c.versions[id], sub.versions = v, append(sub.versions, v)
-		sub.active = tick.ActivePeriod{ActivatedAt: activated.Time, DeactivatedAt: deactivated.Time}
-		sub.finalEnd = lastFinal.Time.Add(hour.Length)
+		v := &version{id: r.ID, properties: p, subscription: sub, offering: c.latest[cmp.Or(r.OfferingUID, p.Offering)], sources: objects.Sources(r.Sources)}
+		c.versions[r.ID], sub.history = v, append(sub.history, charge.Revision[*version]{From: r.ValidFrom, Version: v})
+		sub.active, sub.finalEnd = r.ActivePeriod, r.FinalEnd()
 		// An ended Subscription is fully charged once its finalizer was removed (released) or
 		// its last billable hour is final. The exception is a superseded one: a copy restored
 		// from a backup owes its remaining fee.
-		sub.complete = sub.active.Ended() && !superseded &&
-			(released || v.offering != nil && charge.NewBill(v.offering.terms[original], sub.active, false).EndedBy(sub.finalEnd))
+		sub.complete = sub.active.Ended() && !r.Superseded &&
+			(r.Released || v.offering != nil && charge.NewBill(v.offering.terms[original], sub.active, false).EndedBy(sub.finalEnd))
 		return nil
 	})
-	if err != nil {
-		return fmt.Errorf("cannot read the Subscriptions: %w", err)
-	}
-	return nil
 }

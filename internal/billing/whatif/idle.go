@@ -11,28 +11,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // quantityChanges holds the proposed minus the original quantity of each meter that has
 // idle cost, at the precision of charge.DecimalQuantity.
-type quantityChanges map[pricing.Meter]*big.Int
+type quantityChanges map[meter.Name]*big.Int
 
-func (c *quantityChanges) add(meter pricing.Meter, change *big.Int) {
+func (c *quantityChanges) add(name meter.Name, change *big.Int) {
 	if *c == nil {
 		*c = quantityChanges{}
 	}
-	(*c)[meter] = new(big.Int).Add(cmp.Or((*c)[meter], new(big.Int)), change)
+	(*c)[name] = new(big.Int).Add(cmp.Or((*c)[name], new(big.Int)), change)
 }
 
 // countQuantities records how the proposal changes the quantities of the selected hour.
-func (s *subscription) countQuantities(calculator *charge.Calculator) {
+func (s *subscription) countQuantities(acc *charge.Accumulator) {
 	for at, tariffs := range s.offering.tariffs {
 		for _, tariff := range tariffs {
-			if !tariff.Name.Requestable() {
+			if !meter.Lookup(tariff.Name).Requestable {
 				continue
 			}
-			quantity := calculator.Quantity(s.tally(side(at)), tariff)
+			quantity := acc.Quantity(s.tally(side(at)), tariff)
 			if side(at) == original {
 				quantity.Neg(quantity)
 			}
@@ -113,7 +113,7 @@ func (r *repricer) addShares(to *bill.Grouping, month bill.Period, pools []idle.
 func (r *repricer) proposedQuantities(stored []idle.Quantity) []idle.Quantity {
 	type key struct {
 		uid   string
-		meter pricing.Meter
+		meter meter.Name
 	}
 	all, index := slices.Clone(stored), make(map[key]int, len(stored))
 	for i, q := range all {
@@ -121,10 +121,10 @@ func (r *repricer) proposedQuantities(stored []idle.Quantity) []idle.Quantity {
 	}
 	scale := new(big.Int).Exp(big.NewInt(10), big.NewInt(charge.QuantityDigits), nil)
 	for _, s := range r.subscriptions {
-		for meter, change := range s.changes {
-			i, charged := index[key{s.uid, meter}]
+		for name, change := range s.changes {
+			i, charged := index[key{s.uid, name}]
 			if !charged {
-				i, all = len(all), append(all, idle.Quantity{UID: s.uid, VersionID: s.versions[len(s.versions)-1].id, Meter: meter, Units: new(big.Rat)})
+				i, all = len(all), append(all, idle.Quantity{UID: s.uid, VersionID: s.history[len(s.history)-1].Version.id, Meter: name, Units: new(big.Rat)})
 			}
 			all[i].Units = new(big.Rat).Add(all[i].Units, new(big.Rat).SetFrac(change, scale))
 		}

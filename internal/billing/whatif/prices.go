@@ -20,18 +20,13 @@ import (
 // Prices replace the stored ones. Their JSON form does not depend on the layout or
 // the metadata of the file they came from.
 type Prices struct {
-	// PriceBook replaces the rates of all usage. Nil keeps the stored rates.
-	PriceBook *PriceBook `json:"priceBook"`
+	// PriceBook replaces the rates of all usage, and usage without a rate is not charged.
+	// Nil keeps the stored rates.
+	PriceBook *pricing.Prices `json:"priceBook"`
 	// Offerings replace the pricing of the Offerings with the same NAMESPACE/NAME.
 	Offerings map[string]v1alpha1.Pricing `json:"offerings"`
 
 	warnings []string
-}
-
-// A PriceBook holds usage rates. Usage without a rate is not charged.
-type PriceBook struct {
-	Currency string              `json:"currency"`
-	Rates    pricing.ParsedRates `json:"rateMicros"`
 }
 
 const exampleFile = `apiVersion: finops.stakater.com/v1alpha1

@@ -10,7 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
@@ -36,17 +36,17 @@ func (p *Prices) addPriceBook(object []byte) error {
 	case spec.Rates == nil || *spec.Rates == v1alpha1.PriceRates{}:
 		return errors.New(`spec.rates must have a rate; use "0" to make usage free`)
 	}
-	given := *objects.PriceBook(&book).Rates
+	given := objects.PriceBook(&book).Rates
 	for _, field := range pricing.Fields() {
-		if !plainDecimal.MatchString(given.Of(field)) {
-			return fmt.Errorf(`spec.rates.%s must be a plain decimal such as "0.031", not %.60q`, field, given.Of(field))
+		if !plainDecimal.MatchString(given[field]) {
+			return fmt.Errorf(`spec.rates.%s must be a plain decimal such as "0.031", not %.60q`, field, given[field])
 		}
 	}
 	rates, rounded, err := pricing.Parse(given)
 	if err != nil {
 		return fmt.Errorf("spec.rates: %w", err)
 	}
-	p.PriceBook, p.warnings = &PriceBook{Currency: book.Spec.Currency, Rates: rates}, rounded
+	p.PriceBook, p.warnings = &pricing.Prices{Currency: book.Spec.Currency, Rates: rates}, rounded
 	return nil
 }
 
@@ -80,10 +80,10 @@ func validatePricing(p v1alpha1.Pricing) error {
 	if fee := p.SubscriptionFee; fee != nil && fee.Currency != "" && !currencyCode.MatchString(fee.Currency) {
 		return fmt.Errorf("subscriptionFee.currency must be three capital letters, such as EUR, not %.60q", fee.Currency)
 	}
-	for i, meter := range p.ResourcePricing {
-		switch m := meter.Margins; {
-		case !slices.Contains(charge.Sources(), pricing.Meter(meter.Name)):
-			return fmt.Errorf("resourcePricing[%d].name must be one of %v, not %.60q", i, charge.Sources(), meter.Name)
+	for i, declared := range p.ResourcePricing {
+		switch m := declared.Margins; {
+		case !meter.Known(meter.Name(declared.Name)):
+			return fmt.Errorf("resourcePricing[%d].name must be one of %v, not %.60q", i, meter.Sources(), declared.Name)
 		case m == nil:
 		case m.AbsoluteMicros != nil && m.FactorMilli != nil:
 			return fmt.Errorf("resourcePricing[%d].margins must have only one of absoluteMicros and factorMilli", i)

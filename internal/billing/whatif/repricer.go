@@ -11,10 +11,11 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 var (
@@ -30,13 +31,13 @@ var (
 type repricer struct {
 	*catalog
 
-	snapshot   *report.Snapshot
-	usage      *usageReader
-	calculator charge.Calculator
-	withIdle   bool // The result includes idle shares.
+	snapshot *report.Snapshot
+	usage    *usageMatcher
+	acc      charge.Accumulator
+	withIdle bool // The result includes idle shares.
 
 	before, after *bill.Grouping
-	charged       map[pricing.Meter]bool // The repriced usage meters that have stored amounts.
+	charged       map[meter.Name]bool // The repriced usage meters that have stored amounts.
 
 	// The count and the first of the Subscription hours that were not reproduced, for
 	// example because their usage data is gone. They keep their stored amounts.
@@ -88,8 +89,13 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the charges of %s: %w", p, err)
 	}
-	allocations := r.usage.open(ctx, p)
-	defer func() { err = cmp.Or(err, allocations.close()) }()
+	var allocations *postgres.AllocationReader
+	if q := r.usage.query; len(q.Meters) > 0 {
+		if allocations, err = postgres.OpenAllocations(ctx, r.snapshot.Tx, q, postgres.Hours{First: p.From, End: p.To}); err != nil {
+			return nil, err
+		}
+		defer func() { err = cmp.Or(err, allocations.Close()) }()
+	}
 	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
 		if err := r.priceHour(allocations, start, selected); err != nil {
 			return nil, err
@@ -123,50 +129,63 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 			skipped = true
 			return nil
 		}
-		if sum.Source != pricing.MeterSubscription && sum.Amount > 0 && hours.offering.repriceUsage {
+		if sum.Source != meter.Subscription && sum.Amount > 0 && hours.offering.repriceUsage {
 			r.charged[sum.Source] = true
 		}
-		sum.Source, sum.Currency = pricing.Meter(r.intern(string(sum.Source))), r.intern(sum.Currency)
+		sum.Source, sum.Currency = meter.Name(r.intern(string(sum.Source))), r.intern(sum.Currency)
 		sum.Details = *cmp.Or(details, &charge.Details{})
 		return hours.version.subscription.addStored(hours, sum)
 	})
 	return skipped, err
 }
 
-func (r *repricer) priceHour(allocations usageStream, start time.Time, selected []*subscription) error {
+func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.Time, selected []*subscription) error {
 	end := start.Add(hour.Length)
 	for _, s := range selected {
 		s.selectHour(start, end)
 	}
-	err := allocations.next(start, func(v *version, reading *charge.Reading) {
-		if s := v.subscription; s.metered && s.version == v {
-			for at := range s.tallies {
-				r.calculator.Add(&s.usage[at], reading, s.active, start)
-			}
+	if allocations != nil {
+		if err := r.tallyHour(allocations, start); err != nil {
+			return err
 		}
-	})
-	if err != nil {
-		return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
 	}
 	for _, s := range selected {
 		if s.metered = false; s.offering == nil {
 			continue
 		}
 		for at := range sides {
-			if err := s.priceHour(&r.calculator, start, at); err != nil {
+			if err := s.priceHour(&r.acc, start, at); err != nil {
 				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 			}
 		}
 		if r.withIdle {
-			s.countQuantities(&r.calculator)
+			s.countQuantities(&r.acc)
+		}
+	}
+	return nil
+}
+
+// tallyHour adds the allocations of the next hour to the Subscriptions that select them.
+func (r *repricer) tallyHour(allocations *postgres.AllocationReader, start time.Time) error {
+	for a, err := range allocations.Next {
+		if err != nil {
+			return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
+		}
+		r.usage.found = true
+		for _, v := range r.usage.match(a) {
+			if s := v.subscription; s.metered && s.version == v {
+				for at := range s.offering.tallies {
+					r.acc.Add(&s.usage[at], &a.Allocation, s.active, start)
+				}
+			}
 		}
 	}
 	return nil
 }
 
 func (r *repricer) addToResult(s *subscription, day time.Time) error {
-	for meter, change := range s.pendingChanges {
-		s.changes.add(meter, change)
+	for name, change := range s.pendingChanges {
+		s.changes.add(name, change)
 	}
 	for _, l := range s.lines {
 		if l.stored == 0 && l.computed[proposed] == 0 {

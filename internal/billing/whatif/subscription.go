@@ -8,8 +8,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -18,7 +18,7 @@ import (
 // stored snapshot of the object; each charge references the one it was based on.
 type subscription struct {
 	uid      string
-	versions []*version // Oldest first.
+	history  charge.History[*version]
 	active   tick.ActivePeriod
 	finalEnd time.Time // The end of its last final hour.
 	complete bool      // It has ended and no charge is outstanding, so later hours are final too.
@@ -36,7 +36,6 @@ type subscription struct {
 	feeCurrency string    // Of the most recent fee.
 	metered     bool      // The hour's usage is needed.
 	usage       [sides]charge.Tally
-	tallies     side // How many of usage are in use.
 }
 
 // A storedRange is the hours, both included, in which final charges name the same versions.
@@ -50,7 +49,7 @@ type storedRange struct {
 // A line holds the stored and recomputed amounts of one version, meter and currency.
 type line struct {
 	version  *version
-	meter    pricing.Meter
+	meter    meter.Name
 	currency string
 
 	stored   money.Micros
@@ -58,13 +57,13 @@ type line struct {
 }
 
 // line finds or adds a line. The pointer is valid until the next call.
-func (s *subscription) line(v *version, meter pricing.Meter, currency string) *line {
+func (s *subscription) line(v *version, source meter.Name, currency string) *line {
 	for i := range s.lines {
-		if l := &s.lines[i]; l.version == v && l.meter == meter && l.currency == currency {
+		if l := &s.lines[i]; l.version == v && l.meter == source && l.currency == currency {
 			return l
 		}
 	}
-	s.lines = append(s.lines, line{version: v, meter: meter, currency: currency})
+	s.lines = append(s.lines, line{version: v, meter: source, currency: currency})
 	return &s.lines[len(s.lines)-1]
 }
 
@@ -77,7 +76,7 @@ func (s *subscription) reproduced() bool {
 // the sum is also taken as the result at both the original and the proposed prices.
 func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 	reprice := hours.offering.repriceUsage
-	if sum.Source == pricing.MeterSubscription {
+	if sum.Source == meter.Subscription {
 		reprice, hours.feeCurrency = hours.offering.repriceFee, sum.Currency
 	}
 	if !slices.Contains(s.stored, hours) {
@@ -93,7 +92,8 @@ func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 }
 
 // selectHour sets the versions that apply to an hour: those that its charges name,
-// or for a final hour without charges those that were current at its end.
+// or for a final hour without charges those that were current at its end. A version
+// without an Offering is skipped.
 func (s *subscription) selectHour(start, end time.Time) {
 	s.offering = nil
 	for i := range s.stored {
@@ -102,34 +102,31 @@ func (s *subscription) selectHour(start, end time.Time) {
 		}
 	}
 	if from := s.active.ActivatedAt; s.offering == nil && !from.IsZero() && from.Before(end) && (s.complete || start.Before(s.finalEnd)) {
-		for _, v := range s.versions {
-			if s.offering == nil || !v.validFrom.After(end) {
-				s.version, s.offering = v, v.offering
-			}
+		for i := s.history.Index(end); i < len(s.history) && s.offering == nil; i++ {
+			s.version, s.offering = s.history[i].Version, s.history[i].Version.offering
 		}
 	}
 	s.metered = s.offering != nil && s.offering.repriceUsage && len(s.version.sources) > 0 &&
 		(!s.active.Ended() || start.Before(s.active.DeactivatedAt))
 	if s.offering != nil {
-		s.tallies = s.offering.tallies()
-		for at := range s.tallies {
-			s.usage[at].Reset(s.offering.bases[at])
+		for at := range s.offering.tallies {
+			s.usage[at].Reset(s.offering.terms[at].Meters)
 		}
 	}
 }
 
 // tally returns the selected hour's usage on the original or the proposed bases.
-func (s *subscription) tally(at side) *charge.Tally { return &s.usage[min(at, s.tallies-1)] }
+func (s *subscription) tally(at side) *charge.Tally { return &s.usage[min(at, s.offering.tallies-1)] }
 
 // priceHour adds the charges of the selected hour at the original or the proposed
 // prices.
-func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time, at side) error {
-	meter := pricing.MeterSubscription
+func (s *subscription) priceHour(acc *charge.Accumulator, start time.Time, at side) error {
+	source := meter.Subscription
 	add := func(currency string, amount money.Micros) error {
 		if amount == 0 {
 			return nil
 		}
-		return addTo(amount, &s.line(s.version, meter, currency).computed[at])
+		return addTo(amount, &s.line(s.version, source, currency).computed[at])
 	}
 	if terms := &s.offering.terms[at]; s.offering.repriceFee && terms.Fee != nil {
 		amount, err := terms.Fee.Apply(s.active).Amount(start, start.Add(hour.Length))
@@ -138,8 +135,8 @@ func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time,
 		}
 	}
 	for _, tariff := range s.offering.tariffs[at] {
-		meter = tariff.Name
-		if err := calculator.Price(s.tally(at), tariff, add); err != nil {
+		source = tariff.Name
+		if err := acc.Price(s.tally(at), tariff, add); err != nil {
 			return err
 		}
 	}
@@ -147,7 +144,7 @@ func (s *subscription) priceHour(calculator *charge.Calculator, start time.Time,
 }
 
 func (s *subscription) describe(start time.Time) string {
-	p := s.versions[0].properties
+	p := s.history[0].Version.properties
 	return fmt.Sprintf("%s/%s at %s", p.Namespace, p.Name, start.Format(time.RFC3339))
 }
 

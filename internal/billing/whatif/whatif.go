@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Request selects the charges to reprice.
@@ -50,9 +50,9 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 	if err != nil {
 		return Result{}, err
 	}
-	r := &repricer{catalog: c, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), charged: map[pricing.Meter]bool{}}
+	r := &repricer{catalog: c, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), charged: map[meter.Name]bool{}}
 	r.withIdle = c.sharesIdle() && q.Period.IsMonth() && !q.ChargesOnly
-	if r.usage, err = newUsageReader(ctx, s, q.Period, c); err != nil {
+	if r.usage, err = newUsageMatcher(ctx, s, q.Period, c); err != nil {
 		return Result{}, err
 	}
 	for from := q.Period.From; from.Before(q.Period.To); {
@@ -81,9 +81,9 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 
 func (r *repricer) warnings(p Prices) []string {
 	warnings := slices.Clone(p.warnings)
-	for _, meter := range slices.Sorted(maps.Keys(r.charged)) {
-		if field, _ := meter.Field(); p.PriceBook != nil && p.PriceBook.Rates.Micros(field) == nil {
-			warnings = append(warnings, fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", field))
+	for _, m := range slices.Sorted(maps.Keys(r.charged)) {
+		if _, rated := r.books[proposed][0].Rates[m]; p.PriceBook != nil && !rated {
+			warnings = append(warnings, fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", meter.Lookup(m).Rate))
 		}
 	}
 	if r.keptHours > 0 {

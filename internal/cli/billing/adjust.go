@@ -7,6 +7,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -51,7 +52,7 @@ be edited, only reversed. Repeating a command books nothing.`,
 	flags.StringVar((*string)(&q.Kind), "kind", "", "The `KIND`: credit (negative) or correction (either sign)")
 	flags.StringVar(&amount, "amount", "", "The signed `AMOUNT` in currency units, with at most six decimals")
 	flags.StringVar(&q.Currency, "currency", "", "A `CURRENCY` that the Subscription was billed in, such as EUR")
-	flags.StringVar(&q.Meter, "meter", "", "The `METER` concerned, such as cpuHour, or subscription for the fee")
+	flags.StringVar(&q.Meter, "meter", "", "The `METER` concerned, such as "+string(meter.Example)+", or subscription for the fee")
 	cmd.MarkFlagsOneRequired("reverse", "subscription")
 	cmd.MarkFlagsRequiredTogether("subscription", "period", "kind", "amount", "currency")
 	cmd.MarkFlagsMutuallyExclusive("reverse", "subscription")

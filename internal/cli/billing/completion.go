@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // completionTimeout keeps an unreachable server from freezing the shell.
@@ -90,7 +90,7 @@ func (o *options) candidates(ctx context.Context, name string) (values []string,
 			values = append(values, bill.MonthOf(bill.MonthOf(o.now()).From.AddDate(0, -back, 0)).String())
 		}
 	case "meter":
-		for _, meter := range charge.Sources() {
+		for _, meter := range meter.Sources() {
 			values = append(values, string(meter))
 		}
 	case "subscription":

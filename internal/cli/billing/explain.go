@@ -2,15 +2,13 @@ package billing
 
 import (
 	"io"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 func newExplainCommand(o *options) *cobra.Command {
@@ -22,7 +20,7 @@ func newExplainCommand(o *options) *cobra.Command {
 Unless all namespaces are selected, the output omits PriceBook rates, margins, cluster
 totals and the names of workloads in other namespaces.`,
 		Example: `  kubectl finops explain acme/acme-platform 2027-01
-  kubectl finops explain --database acme/acme-platform 2027-01-15T09 cpuHour`,
+  kubectl finops explain --database acme/acme-platform 2027-01-15T09 ` + string(meter.Example),
 		Args: cobra.RangeArgs(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q, err := parseExplainArgs(args, o.now())
@@ -57,8 +55,8 @@ func parseExplainArgs(args []string, now time.Time) (q explain.Request, err erro
 		return q, err
 	}
 	if len(args) > 2 {
-		if q.Meter = pricing.Meter(args[2]); !slices.Contains(charge.Sources(), q.Meter) {
-			return q, bill.Invalidf("invalid meter %q: use one of %v", q.Meter, charge.Sources())
+		if q.Meter = meter.Name(args[2]); !meter.Known(q.Meter) {
+			return q, bill.Invalidf("invalid meter %q: use one of %v", q.Meter, meter.Sources())
 		}
 	}
 	q.Period, err = bill.ParsePeriod(args[1], now)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // commands are the subcommands, which run instead of a mode.
@@ -104,13 +105,13 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	return 0
 }
 
-const explainUsage = `provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]
+var explainUsage = `provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]
 
 Shows how a charge was computed. PERIOD is a month (2026-04), a day (2026-04-01)
 or an hour (2026-04-01T10), in UTC. For a month or day, lists the hourly charges
 and their totals. For an hour, shows the fee's tick boundaries and the quantity,
 rate, PriceBook and margin of each allocation.
-SOURCE is subscription, cpuHour, gpuHour, ramGbHour, pvGbHour or networkGb.
+SOURCE is ` + meter.Join(meter.Sources(), "or") + `.
 
 Reads the same variables as verify.
 

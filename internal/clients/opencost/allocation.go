@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // maxName limits the length of a name in bytes. Namespace, pod and container need
@@ -42,13 +43,11 @@ type Allocation struct {
 	// if OpenCost sends null.
 	CPURequest, RAMRequest decimal.Optional
 
-	// Idle is set only for the item that [Query.IncludeIdle] adds.
-	Idle *IdleCost
+	// Idle is set only for the item that [Query.IncludeIdle] adds. It is the cost of the
+	// node capacity that no workload requested or used, in units of the currency of
+	// OpenCost's prices, which the response does not name.
+	Idle map[meter.Name]decimal.Decimal
 }
-
-// IdleCost is the cost of the node capacity that no workload requested or used. It is in
-// units of the currency of OpenCost's prices, which the response does not name.
-type IdleCost struct{ CPU, GPU, RAM decimal.Decimal }
 
 // A preparedQuery is a Query with precomputed values for validating items.
 type preparedQuery struct {
@@ -119,7 +118,7 @@ func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 		a.GPUUsage = i.gpuNested.Decimal
 	}
 	if i.readCosts {
-		a.Idle = &IdleCost{CPU: i.cpuCost.Decimal, GPU: i.gpuCost.Decimal, RAM: i.ramCost.Decimal}
+		a.Idle = map[meter.Name]decimal.Decimal{meter.CPUHour: i.cpuCost.Decimal, meter.GPUHour: i.gpuCost.Decimal, meter.RAMGbHour: i.ramCost.Decimal}
 	}
 	a.identify(i, q.dimensions)
 

@@ -2,36 +2,12 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
-)
-
-var (
-	//go:embed sql/stage_allocations.sql
-	stageAllocationsSQL string
-
-	//go:embed sql/drop_stale_allocations.sql
-	dropStaleAllocationsSQL string
-
-	//go:embed sql/count_late_changes.sql
-	countLateChangesSQL string
-
-	//go:embed sql/add_staged_allocations.sql
-	addStagedAllocationsSQL string
-
-	//go:embed sql/hour_has_usage.sql
-	hourHasUsageSQL string
-
-	//go:embed sql/stage_days.sql
-	stageDaysSQL string
-
-	//go:embed sql/update_daily_rollup.sql
-	updateDailyRollupSQL string
 )
 
 // A Scope identifies the usage rows of one cluster and one OpenCost aggregation, the
@@ -90,11 +66,11 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 		return StoreResult{}, nil
 	}
 	if b.NoUsage && !b.Fresh {
-		if keep, err := exists(ctx, tx, hourHasUsageSQL, b.key()); err != nil || keep {
+		if keep, err := One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_usage"), b.key())); err != nil || keep {
 			return StoreResult{}, err
 		}
 	}
-	if _, err := tx.Exec(ctx, stageDaysSQL); err != nil {
+	if _, err := tx.Exec(ctx, sqlFile("stage_days")); err != nil {
 		return StoreResult{}, err
 	}
 	if b.Fresh && !b.NoUsage {
@@ -105,11 +81,11 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 
 // load copies a new hour directly into the table, without staging or comparing it.
 func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreResult, error) {
-	n, err := copyInto(ctx, tx, copyAllocationsSQL, rows.From())
+	n, err := copyInto(ctx, tx, sqlFile("copy_allocations"), rows.From())
 	if err != nil {
 		return StoreResult{}, err
 	}
-	_, err = copyInto(ctx, tx, copyDayDeltasSQL, rows.Deltas())
+	_, err = copyInto(ctx, tx, sqlFile("copy_day_deltas"), rows.Deltas())
 	return StoreResult{Rows: n, Added: n}, err
 }
 
@@ -125,7 +101,7 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 	if err := resetStagingTable(ctx, tx); err != nil {
 		return StoreResult{}, err
 	}
-	n, err := copyInto(ctx, tx, copyStagedAllocationsSQL, rows.From())
+	n, err := copyInto(ctx, tx, sqlFile("copy_staged_allocations"), rows.From())
 	if err != nil {
 		return StoreResult{}, err
 	}
@@ -137,30 +113,21 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 
 	stored := StoreResult{Rows: n}
 	if b.PartlyFinal {
-		if stored.Late, err = b.queryCount(ctx, tx, countLateChangesSQL, b.key()); err != nil {
+		if stored.Late, err = One[int64](ctx, tx, NewQuery("", sqlFile("count_late_changes"), b.key())); err != nil {
 			return StoreResult{}, err
 		}
 	}
-	if stored.Removed, err = b.queryCount(ctx, tx, dropStaleAllocationsSQL, b.key()); err != nil {
+	if stored.Removed, err = One[int64](ctx, tx, NewQuery("", sqlFile("drop_stale_allocations"), b.key())); err != nil {
 		return StoreResult{}, err
 	}
-	stored.Added, err = b.queryCount(ctx, tx, addStagedAllocationsSQL, b.rollUpArgs())
+	stored.Added, err = One[int64](ctx, tx, NewQuery("", sqlFile("add_staged_allocations"), b.rollUpArgs()))
 	return stored, err
-}
-
-// queryCount runs a statement that returns a row count.
-func (Batch) queryCount(ctx context.Context, tx pgx.Tx, sql string, args pgx.StrictNamedArgs) (int64, error) {
-	rows, err := tx.Query(ctx, sql, args)
-	if err != nil {
-		return 0, err
-	}
-	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[int64])
 }
 
 // UpdateDailyRollup applies the changes that [StoreHour] made in tx to
 // allocation_days. Call it once, at the end of the transaction.
 func UpdateDailyRollup(ctx context.Context, tx pgx.Tx) error {
-	for _, sql := range []string{stageDaysSQL, updateDailyRollupSQL} {
+	for _, sql := range []string{sqlFile("stage_days"), sqlFile("update_daily_rollup")} {
 		if _, err := tx.Exec(ctx, sql); err != nil {
 			return fmt.Errorf("cannot update the daily rollup: %w", err)
 		}
@@ -188,10 +155,15 @@ func (b Batch) rollsUpCPUOverWindow() bool { return b.Finalized && b.Rules.CPUOv
 // resetStagingTable creates staged_allocations, or empties it if the transaction
 // has already staged an hour.
 func resetStagingTable(ctx context.Context, tx pgx.Tx) error {
-	for _, sql := range []string{stageAllocationsSQL, "TRUNCATE pg_temp.staged_allocations"} {
+	for _, sql := range []string{sqlFile("stage_allocations"), "TRUNCATE pg_temp.staged_allocations"} {
 		if _, err := tx.Exec(ctx, sql); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// during returns the arguments that select the scope's rows in a range of hours.
+func (s Scope) during(hours Hours) pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": hours.First, "end_hour": hours.End}
 }

@@ -3,7 +3,6 @@ package postgres
 import (
 	"bufio"
 	"context"
-	_ "embed"
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
@@ -11,9 +10,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 )
-
-//go:embed sql/stored_allocations.sql
-var storedAllocationsSQL string
 
 // isStored reports whether rows equal the stored usage rows of the hour. Most hours
 // that are fetched again have not changed, and comparing checksums is much cheaper
@@ -49,7 +45,7 @@ func (b Batch) storedChecksum(ctx context.Context, tx pgx.Tx, seed maphash.Seed)
 	if b.PriceBook != nil {
 		args["pricebook_id"] = &b.PriceBook.ID
 	}
-	rows, err := tx.Query(ctx, storedAllocationsSQL, args)
+	rows, err := tx.Query(ctx, sqlFile("stored_allocations"), args)
 	if err != nil {
 		return rowChecksum{}, err
 	}

@@ -3,7 +3,6 @@ package postgres
 import (
 	"bytes"
 	"context"
-	_ "embed"
 	"encoding/binary"
 	"io"
 	"time"
@@ -12,14 +11,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
-)
-
-var (
-	//go:embed sql/copy_allocations.sql
-	copyAllocationsSQL string
-
-	//go:embed sql/copy_staged_allocations.sql
-	copyStagedAllocationsSQL string
 )
 
 // The binary COPY header is a signature, zero flags and an empty extension area.

@@ -1,7 +1,6 @@
 package postgres
 
 import (
-	_ "embed"
 	"encoding/binary"
 	"io"
 	"time"
@@ -9,9 +8,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
-
-//go:embed sql/copy_day_deltas.sql
-var copyDayDeltasSQL string
 
 // dayDeltaColumns is the number of columns in sql/copy_day_deltas.sql.
 const dayDeltaColumns = 12

@@ -23,6 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -127,7 +128,7 @@ func TestStoreHour(t *testing.T) {
 // TestStoreHourWritesEveryColumn reads back one row in full.
 func TestStoreHourWritesEveryColumn(t *testing.T) {
 	pool := allocationDatabase(t)
-	book, err := postgres.StorePriceBook(t.Context(), pool, cluster, postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Generation: 1, Currency: "EUR"}, allocationHour)
+	book, err := postgres.StorePriceBook(t.Context(), pool, cluster, postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Generation: 1, Prices: pricing.Prices{Currency: "EUR"}}, allocationHour)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -232,7 +233,7 @@ func TestReplayWritesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR"}, allocationHour); err != nil {
+		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Prices: pricing.Prices{Currency: "EUR"}}, allocationHour); err != nil {
 			t.Fatal(err)
 		}
 	}

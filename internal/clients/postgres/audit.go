@@ -2,155 +2,92 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"iter"
-	"math/big"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
-var (
-	//go:embed sql/charged_subscriptions.sql
-	chargedSubscriptionsSQL string
+// A Progress is a Subscription's active period and how far its charges are final.
+type Progress struct {
+	tick.ActivePeriod
 
-	//go:embed sql/audit_versions.sql
-	auditVersionsSQL string
+	FinalizedThrough time.Time // Its watermark, or zero.
+}
 
-	//go:embed sql/subscription_sources.sql
-	subscriptionSourcesSQL string
+// FinalEnd returns the end of the last final hour, or the zero time.
+func (p Progress) FinalEnd() time.Time {
+	if p.FinalizedThrough.IsZero() {
+		return time.Time{}
+	}
+	return p.FinalizedThrough.Add(hour.Length)
+}
 
-	//go:embed sql/offering_versions.sql
-	offeringVersionsSQL string
+// Versions are the stored versions that a charge references. Zero means none.
+type Versions struct{ SubscriptionVersionID, OfferingVersionID int64 }
 
-	//go:embed sql/recorded_charges.sql
-	recordedChargesSQL string
-
-	//go:embed sql/next_final.sql
-	nextFinalSQL string
-
-	//go:embed sql/final_span.sql
-	finalSpanSQL string
-
-	//go:embed sql/named_subscriptions.sql
-	namedSubscriptionsSQL string
-)
-
-// A ChargedSubscription is a Subscription whose billing can be audited: it has final
-// (immutable) charges or a watermark, its latest final hour. The database keeps a
-// version for each change to an object, and these fields come from the latest one.
+// A ChargedSubscription is a Subscription that has final charges or a watermark, as of its
+// latest version. The name is empty if no version is stored.
 type ChargedSubscription struct {
-	UID               string
-	Namespace         string
-	Name              string
-	VersionID         int64 // Zero if no version is stored; the name is then empty.
-	ActivatedAt       *time.Time
-	DeactivatedAt     *time.Time
-	OfferingVersionID int64      // Zero if no Offering was recorded.
-	FinalizedThrough  *time.Time // Its watermark, nil if there is none.
+	Progress
+
+	UID, Namespace, Name         string
+	VersionID, OfferingVersionID int64 // Zero if none was recorded.
 }
 
 // ChargedSubscriptions lists a cluster's charged Subscriptions, ordered by UID. A
 // non-empty uid selects one Subscription.
 func ChargedSubscriptions(ctx context.Context, db DB, clusterID, uid string) ([]ChargedSubscription, error) {
-	rows, err := db.Query(ctx, chargedSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
-	if err != nil {
-		return nil, fmt.Errorf("cannot list the charged subscriptions: %w", err)
-	}
-	charged, err := pgx.CollectRows(rows, pgx.RowToStructByName[ChargedSubscription])
-	if err != nil {
-		return nil, fmt.Errorf("cannot list the charged subscriptions: %w", err)
-	}
-	return charged, nil
+	return All[ChargedSubscription](ctx, db, NewQuery("list the charged subscriptions", sqlFile("charged_subscriptions"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid}))
 }
 
-// A VersionChange is the first hour from which a Subscription's final charges
-// reference the given versions.
-type VersionChange struct {
-	UID                   string
-	FirstWindow           time.Time
-	SubscriptionVersionID int64
-	OfferingVersionID     int64
-}
+// VersionHistories returns, by UID, the hours from which final charges reference other
+// versions. A non-empty uid selects one Subscription.
+func VersionHistories(ctx context.Context, db DB, clusterID, uid string, hours Hours) (map[string]charge.History[Versions], error) {
+	type change struct {
+		Versions
 
-// VersionChanges returns the version changes within hours, ordered by UID and
-// hour. A non-empty uid selects one Subscription.
-func VersionChanges(ctx context.Context, db DB, clusterID, uid string, hours Hours) ([]VersionChange, error) {
-	rows, err := db.Query(ctx, auditVersionsSQL, pgx.StrictNamedArgs{
+		UID         string
+		FirstWindow time.Time
+	}
+	histories := map[string]charge.History[Versions]{}
+	q := NewQuery("read the versions that charges reference", sqlFile("audit_versions"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End,
 	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the versions that charges reference: %w", err)
-	}
-	changes, err := pgx.CollectRows(rows, pgx.RowToStructByName[VersionChange])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the versions that charges reference: %w", err)
-	}
-	return changes, nil
+	return histories, Each(ctx, db, q, func(c *change) error {
+		histories[c.UID] = append(histories[c.UID], charge.Revision[Versions]{From: c.FirstWindow, Version: c.Versions})
+		return nil
+	})
 }
 
 // SubscriptionSources calls each with the spec.usageSources JSON of every version
 // in ids.
 func SubscriptionSources(ctx context.Context, db DB, clusterID string, ids []int64, each func(id int64, sources []byte) error) error {
-	rows, err := db.Query(ctx, subscriptionSourcesSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "ids": ids})
-	if err != nil {
-		return fmt.Errorf("cannot read %d versions of subscriptions: %w", len(ids), err)
+	type row struct {
+		ID           int64
+		UsageSources []byte
 	}
-	var id int64
-	var sources []byte
-	if _, err := pgx.ForEachRow(rows, []any{&id, &sources}, func() error { return each(id, sources) }); err != nil {
-		return fmt.Errorf("cannot read %d versions of subscriptions: %w", len(ids), err)
-	}
-	return nil
+	q := NewQuery(fmt.Sprintf("read %d versions of subscriptions", len(ids)), sqlFile("subscription_sources"), pgx.StrictNamedArgs{"cluster_id": clusterID, "ids": ids})
+	return Each(ctx, db, q, func(r *row) error { return each(r.ID, r.UsageSources) })
 }
 
 // OfferingVersions returns the given Offering versions, ordered by ID.
 func OfferingVersions(ctx context.Context, db DB, clusterID string, ids []int64) ([]RecordedOffering, error) {
-	rows, err := db.Query(ctx, offeringVersionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "ids": ids})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read %d versions of offerings: %w", len(ids), err)
-	}
-	versions, err := pgx.CollectRows(rows, pgx.RowToStructByName[RecordedOffering])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read %d versions of offerings: %w", len(ids), err)
-	}
-	return versions, nil
+	return All[RecordedOffering](ctx, db, NewQuery(fmt.Sprintf("read %d versions of offerings", len(ids)), sqlFile("offering_versions"), pgx.StrictNamedArgs{"cluster_id": clusterID, "ids": ids}))
 }
 
-// A RecordedCharge is a row of subscription_charges: what a Subscription owes for one
-// hour (Window) and one Source, the fee or a usage meter. Micros are millionths of the
-// currency unit.
+// A RecordedCharge is a stored Charge. Its details stay JSON, which hides those of the
+// row, so that an audit can show them as they are stored.
 type RecordedCharge struct {
-	UID                   string
-	Window                time.Time
-	Source                string
-	AmountMicros          int64
-	Quantity              *big.Rat
-	UnitPriceMicros       *int64 // Nil if several prices apply.
-	Currency              string // Empty if there is none.
-	PricebookID           int64  // Zero if there is none.
-	Finalized             bool
-	SubscriptionVersionID int64
-	OfferingVersionID     int64
-	Details               json.RawMessage // Nil if there are none.
-}
+	Charge
 
-type recordedCharge struct {
-	UID                   string
-	WindowStart           time.Time
-	Source                string
-	AmountMicros          int64
-	Quantity              pgtype.Numeric
-	UnitPriceMicros       *int64
-	Currency              string
-	PricebookID           int64
-	Finalized             bool
-	SubscriptionVersionID int64
-	OfferingVersionID     int64
-	Details               json.RawMessage
+	Details json.RawMessage // Nil if there are none.
 }
 
 // A ChargeQuery selects rows for [RecordedCharges].
@@ -163,69 +100,25 @@ type ChargeQuery struct {
 
 // RecordedCharges streams charges ordered by UID, hour and source.
 func RecordedCharges(ctx context.Context, db DB, q ChargeQuery) iter.Seq2[RecordedCharge, error] {
-	return func(yield func(RecordedCharge, error) bool) {
-		rows, err := db.Query(ctx, recordedChargesSQL, pgx.StrictNamedArgs{
-			"cluster_id": q.ClusterID, "uid": q.UID, "first_window": q.Hours.First, "end_window": q.Hours.End, "only_final": q.OnlyFinal,
-		})
-		if err != nil {
-			yield(RecordedCharge{}, fmt.Errorf("cannot read charges: %w", err))
-			return
-		}
-		defer rows.Close()
-
-		for rows.Next() {
-			r, err := pgx.RowToStructByName[recordedCharge](rows)
-			if err != nil {
-				yield(RecordedCharge{}, fmt.Errorf("cannot read charges: %w", err))
-				return
-			}
-			if !yield(r.charge(), nil) {
-				return
-			}
-		}
-		if err := rows.Err(); err != nil {
-			yield(RecordedCharge{}, fmt.Errorf("cannot read charges: %w", err))
-		}
-	}
-}
-
-func (r recordedCharge) charge() RecordedCharge {
-	return RecordedCharge{
-		UID: r.UID, Window: r.WindowStart, Source: r.Source, AmountMicros: r.AmountMicros, Quantity: numericToRat(r.Quantity),
-		UnitPriceMicros: r.UnitPriceMicros, Currency: r.Currency, PricebookID: r.PricebookID, Finalized: r.Finalized,
-		SubscriptionVersionID: r.SubscriptionVersionID, OfferingVersionID: r.OfferingVersionID, Details: r.Details,
-	}
+	return Stream[RecordedCharge](ctx, db, NewQuery("read charges", sqlFile("recorded_charges"), pgx.StrictNamedArgs{
+		"cluster_id": q.ClusterID, "uid": q.UID, "first_window": q.Hours.First, "end_window": q.Hours.End, "only_final": q.OnlyFinal,
+	}))
 }
 
 // FinalSpan returns the range from a cluster's first final charge through its last
 // final charge or watermark. It reports false if no charge is final.
 func FinalSpan(ctx context.Context, db DB, clusterID string) (Hours, bool, error) {
-	rows, err := db.Query(ctx, finalSpanSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
-	if err != nil {
-		return Hours{}, false, fmt.Errorf("cannot read which hours are final: %w", err)
+	span, err := One[Hours](ctx, db, NewQuery("read which hours are final", sqlFile("final_span"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
+	if span.First.IsZero() { // A watermark alone gives no start.
+		return Hours{}, false, err
 	}
-	span, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[struct{ FirstWindow, EndWindow *time.Time }])
-	if err != nil {
-		return Hours{}, false, fmt.Errorf("cannot read which hours are final: %w", err)
-	}
-	if span.FirstWindow == nil { // A watermark alone gives no start.
-		return Hours{}, false, nil
-	}
-	return Hours{First: *span.FirstWindow, End: *span.EndWindow}, true, nil
+	return span, true, nil
 }
 
-// NextFinal returns the first hour at or after from that has a final charge, or
-// false if there is none. A non-empty uid selects one Subscription.
-func NextFinal(ctx context.Context, db DB, clusterID, uid string, from time.Time) (time.Time, bool, error) {
-	rows, err := db.Query(ctx, nextFinalSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": from})
-	if err != nil {
-		return time.Time{}, false, fmt.Errorf("cannot find the next final charge: %w", err)
-	}
-	next, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[*time.Time])
-	if err != nil {
-		return time.Time{}, false, fmt.Errorf("cannot find the next final charge: %w", err)
-	}
-	return orZero(next), next != nil, nil
+// NextFinal returns the first hour at or after from that has a final charge, or the zero
+// time. A non-empty uid selects one Subscription.
+func NextFinal(ctx context.Context, db DB, clusterID, uid string, from time.Time) (time.Time, error) {
+	return One[time.Time](ctx, db, NewQuery("find the next final charge", sqlFile("next_final"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": from}))
 }
 
 // A NamedSubscription is the latest version of a Subscription found by name or UID.
@@ -242,15 +135,7 @@ type NamedSubscription struct {
 // NamedSubscriptions returns the Subscriptions with the given name or UID,
 // including deleted ones.
 func NamedSubscriptions(ctx context.Context, db DB, clusterID, namespace, name, uid string) ([]NamedSubscription, error) {
-	rows, err := db.Query(ctx, namedSubscriptionsSQL, pgx.StrictNamedArgs{
+	return All[NamedSubscription](ctx, db, NewQuery("look up the subscription", sqlFile("named_subscriptions"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "namespace": namespace, "name": name, "uid": uid,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot look up the subscription: %w", err)
-	}
-	named, err := pgx.CollectRows(rows, pgx.RowToStructByName[NamedSubscription])
-	if err != nil {
-		return nil, fmt.Errorf("cannot look up the subscription: %w", err)
-	}
-	return named, nil
+	}))
 }

@@ -40,11 +40,11 @@ func TestAuditReadsOnlySelectedSubscription(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			changes, err := postgres.VersionChanges(t.Context(), tx, billingCluster, firstUID, postgres.Hours{First: chargeHour, End: until})
+			changes, err := postgres.VersionHistories(t.Context(), tx, billingCluster, firstUID, postgres.Hours{First: chargeHour, End: until})
 			if err != nil {
 				return err
 			}
-			if len(charged) != 1 || len(changes) != 1 {
+			if len(charged) != 1 || len(changes) != 1 || len(changes[firstUID]) != 1 {
 				t.Errorf("got charged %v and version changes %v, want one of each", charged, changes)
 			}
 		}

@@ -2,57 +2,27 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
-	"encoding/json"
 	"fmt"
 	"iter"
-	"math/big"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
-)
 
-var (
-	//go:embed sql/create_staged_charges.sql
-	createStagedChargesSQL string
-
-	//go:embed sql/create_staged_windows.sql
-	createStagedWindowsSQL string
-
-	//go:embed sql/merge_charges.sql
-	mergeChargesSQL string
-
-	//go:embed sql/delete_vanished_charges.sql
-	deleteVanishedChargesSQL string
-
-	//go:embed sql/has_charges.sql
-	hasChargesSQL string
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 )
 
 // disableNestedLoopsLocalSQL limits disableNestedLoopsSQL to one transaction.
 const disableNestedLoopsLocalSQL = "SET LOCAL enable_nestloop = off"
 
-// A Charge is the amount billed to a Subscription for one hour and one source, which is
-// the fee or a usage meter. It is provisional, and may change, until Finalized is set.
+// A Charge is a row of subscription_charges: a computed row, its Subscription and the
+// stored versions that it was computed from.
 type Charge struct {
-	SubscriptionUID string
-	WindowStart     time.Time
-	Source          string
-	AmountMicros    int64
+	charge.Row
 
-	// The quantity is Coefficient / 10^Digits.
-	QuantityCoefficient *big.Int
-	QuantityDigits      int32
-
-	UnitPriceMicros       *int64
-	Currency              string // Empty if there is none.
-	Finalized             bool
-	OfferingVersionID     int64
-	SubscriptionVersionID int64
-	PricebookID           int64           // Zero if there is none.
-	Details               json.RawMessage // Nil if there are none.
+	UID                                      string
+	SubscriptionVersionID, OfferingVersionID int64
 }
 
 // A ChargedWindow marks the hours of a Subscription that a batch recomputes, from
@@ -72,22 +42,15 @@ type Hours struct {
 // PrepareCharges creates the session's staging tables and disables JIT. It is
 // idempotent.
 func PrepareCharges(ctx context.Context, db DB) error {
-	if _, err := db.Exec(ctx, createStagedChargesSQL+createStagedWindowsSQL+disableJITSQL); err != nil {
-		return fmt.Errorf("cannot create the staging tables for charges: %w", err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery("create the staging tables for charges", sqlFile("create_staged_charges")+sqlFile("create_staged_windows")+disableJITSQL))
 }
 
 // HasCharges reports whether a cluster has any charge within hours. If not, the
 // caller can skip staging and use [AddCharges].
 func HasCharges(ctx context.Context, db DB, clusterID string, hours Hours) (bool, error) {
-	has, err := exists(ctx, db, hasChargesSQL, pgx.StrictNamedArgs{
+	return One[bool](ctx, db, NewQuery("check for existing charges", sqlFile("has_charges"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "first_window": hours.First, "end_window": hours.End,
-	})
-	if err != nil {
-		return false, fmt.Errorf("cannot check for existing charges: %w", err)
-	}
-	return has, nil
+	}))
 }
 
 // AddCharges copies charges directly into subscription_charges and returns their
@@ -120,10 +83,7 @@ func StageCharges(ctx context.Context, db DB, charges iter.Seq2[Charge, error]) 
 // DisableNestedLoops discourages nested loop joins until the transaction ends. Use
 // it for large batches, whose row counts the planner may underestimate.
 func DisableNestedLoops(ctx context.Context, db DB) error {
-	if _, err := db.Exec(ctx, disableNestedLoopsLocalSQL); err != nil {
-		return fmt.Errorf("cannot disable nested loop joins: %w", err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery("disable nested loop joins", disableNestedLoopsLocalSQL))
 }
 
 // StageWindows stages the input of [DeleteVanishedCharges] and [AdvanceWatermarks].
@@ -154,7 +114,7 @@ func StageWindows(ctx context.Context, db DB, windows iter.Seq[ChargedWindow]) e
 // DeleteVanishedCharges deletes the provisional charges that are in a staged window
 // but were not staged themselves. It returns the number of rows deleted.
 func DeleteVanishedCharges(ctx context.Context, db DB, clusterID string, hours Hours) (int64, error) {
-	tag, err := db.Exec(ctx, deleteVanishedChargesSQL, pgx.StrictNamedArgs{
+	tag, err := db.Exec(ctx, sqlFile("delete_vanished_charges"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "first_window": hours.First, "end_window": hours.End,
 	})
 	if err != nil {
@@ -166,7 +126,7 @@ func DeleteVanishedCharges(ctx context.Context, db DB, clusterID string, hours H
 // MergeCharges upserts the staged charges, which must all be within hours. It skips
 // final and unchanged rows and returns the number of rows written.
 func MergeCharges(ctx context.Context, db DB, clusterID string, hours Hours, now time.Time) (int64, error) {
-	tag, err := db.Exec(ctx, mergeChargesSQL, pgx.StrictNamedArgs{
+	tag, err := db.Exec(ctx, sqlFile("merge_charges"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "first_window": hours.First, "end_window": hours.End, "now": now,
 	})
 	if err != nil {

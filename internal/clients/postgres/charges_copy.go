@@ -1,11 +1,14 @@
 package postgres
 
 import (
+	"encoding/json"
 	"fmt"
 	"iter"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // stagedColumns are the columns that [chargeRow.each] yields for every charge.
@@ -40,13 +43,12 @@ func (r *chargeRow) each(charges iter.Seq2[Charge, error], extra ...any) iter.Se
 			if err == nil {
 				err = r.set(&c)
 			}
+			if values[0] = nil; err == nil && !c.Details.IsZero() {
+				values[0], err = json.Marshal(c.Details)
+			}
 			if err != nil {
 				yield(nil, err)
 				return
-			}
-			values[0] = nil
-			if c.Details != nil {
-				values[0] = []byte(c.Details)
 			}
 			if !yield(values, nil) {
 				return
@@ -56,25 +58,32 @@ func (r *chargeRow) each(charges iter.Seq2[Charge, error], extra ...any) iter.Se
 }
 
 func (r *chargeRow) set(c *Charge) error {
-	if !r.uid.Valid || c.SubscriptionUID != r.uidText {
-		if err := r.uid.Scan(c.SubscriptionUID); err != nil {
-			return fmt.Errorf("cannot store a charge of subscription uid %q: %w", c.SubscriptionUID, err)
+	if !r.uid.Valid || c.UID != r.uidText {
+		if err := r.uid.Scan(c.UID); err != nil {
+			return fmt.Errorf("cannot store a charge of subscription uid %q: %w", c.UID, err)
 		}
-		r.uidText = c.SubscriptionUID
+		r.uidText = c.UID
 	}
-	r.windowStart = pgtype.Timestamptz{Time: c.WindowStart, Valid: true}
-	r.windowEnd = pgtype.Timestamptz{Time: c.WindowStart.Add(time.Hour), Valid: true}
-	r.source = pgtype.Text{String: c.Source, Valid: true}
+	r.windowStart = pgtype.Timestamptz{Time: c.Window, Valid: true}
+	r.windowEnd = pgtype.Timestamptz{Time: c.Window.Add(time.Hour), Valid: true}
+	r.source = pgtype.Text{String: string(c.Source), Valid: true}
 	r.currency = pgtype.Text{String: c.Currency, Valid: c.Currency != ""}
-	r.amount = pgtype.Int8{Int64: c.AmountMicros, Valid: true}
+	r.amount = pgtype.Int8{Int64: int64(c.Amount), Valid: true}
 	r.unitPrice = pgtype.Int8{}
-	if c.UnitPriceMicros != nil {
-		r.unitPrice = pgtype.Int8{Int64: *c.UnitPriceMicros, Valid: true}
+	if c.UnitPrice != nil {
+		r.unitPrice = pgtype.Int8{Int64: int64(*c.UnitPrice), Valid: true}
 	}
 	r.offering = pgtype.Int8{Int64: c.OfferingVersionID, Valid: true}
 	r.subscriptionVersion = pgtype.Int8{Int64: c.SubscriptionVersionID, Valid: true}
-	r.priceBook = pgtype.Int8{Int64: c.PricebookID, Valid: c.PricebookID != 0}
-	r.quantity = pgtype.Numeric{Int: c.QuantityCoefficient, Exp: -c.QuantityDigits, Valid: c.QuantityCoefficient != nil}
+	r.priceBook = pgtype.Int8{Int64: c.BookID, Valid: c.BookID != 0}
+	switch {
+	case c.Quantity == nil:
+		r.quantity = pgtype.Numeric{}
+	case c.Source == meter.Subscription && c.Quantity.IsInt(): // A number of fee periods has no decimals.
+		r.quantity = pgtype.Numeric{Int: c.Quantity.Num(), Valid: true}
+	default:
+		r.quantity = truncatedNumeric(c.Quantity)
+	}
 	r.finalized = pgtype.Bool{Bool: c.Finalized, Valid: true}
 	return nil
 }

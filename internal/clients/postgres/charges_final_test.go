@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -23,8 +24,10 @@ func TestFinalChargesAreNotDeleted(t *testing.T) {
 	offering, versions := seedVersions(t, db.Pool, firstUID)
 	charge := func(hour int, final bool) postgres.Charge {
 		return postgres.Charge{
-			SubscriptionUID: firstUID, WindowStart: chargeHour.Add(time.Duration(hour) * time.Hour), Source: "subscription", AmountMicros: 7,
-			QuantityCoefficient: big.NewInt(1), Currency: "EUR", Finalized: final, OfferingVersionID: offering, SubscriptionVersionID: versions[firstUID],
+			UID: firstUID, OfferingVersionID: offering, SubscriptionVersionID: versions[firstUID],
+			Row: charge.Row{
+				Window: chargeHour.Add(time.Duration(hour) * time.Hour), Source: "subscription", Amount: 7, Quantity: big.NewRat(1, 1), Currency: "EUR", Finalized: final,
+			},
 		}
 	}
 	hours := postgres.Hours{First: chargeHour, End: chargeHour.Add(2 * time.Hour)}

@@ -16,6 +16,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -119,11 +122,13 @@ func TestChargesAreMerged(t *testing.T) {
 		t.Fatal(err)
 	}
 	offering, versions := seedVersions(t, db.Pool, firstUID, secondUID)
-	charge := func(uid string, hour int, source string, amount int64, final bool) postgres.Charge {
+	charge := func(uid string, hour int, source meter.Name, amount money.Micros, final bool) postgres.Charge {
 		return postgres.Charge{
-			SubscriptionUID: uid, WindowStart: chargeHour.Add(time.Duration(hour) * time.Hour), Source: source, AmountMicros: amount,
-			QuantityCoefficient: big.NewInt(1500000000000), QuantityDigits: 12, Currency: "EUR", Finalized: final,
-			OfferingVersionID: offering, SubscriptionVersionID: versions[uid], Details: []byte(`{"closeOut": true}`),
+			UID: uid, OfferingVersionID: offering, SubscriptionVersionID: versions[uid],
+			Row: charge.Row{
+				Window: chargeHour.Add(time.Duration(hour) * time.Hour), Source: source, Amount: amount,
+				Quantity: big.NewRat(3, 2), Currency: "EUR", Finalized: final, Details: charge.Details{CloseOut: true},
+			},
 		}
 	}
 	line := func(uid string, hour int, source string, amount int64, final string) string {
@@ -221,8 +226,8 @@ func TestSummaries(t *testing.T) {
 	offering, versions := seedVersions(t, db.Pool, firstUID, secondUID)
 	charge := func(uid string, at time.Time, amount int64, currency string) postgres.Charge {
 		return postgres.Charge{
-			SubscriptionUID: uid, WindowStart: at, Source: "subscription", AmountMicros: amount, Currency: currency, Finalized: true,
-			OfferingVersionID: offering, SubscriptionVersionID: versions[uid],
+			UID: uid, OfferingVersionID: offering, SubscriptionVersionID: versions[uid],
+			Row: charge.Row{Window: at, Source: "subscription", Amount: money.Micros(amount), Currency: currency, Finalized: true},
 		}
 	}
 	const large = int64(9_000_000_000_000_000_000)
@@ -273,7 +278,7 @@ func TestStageChargesReturnsSourceError(t *testing.T) {
 	}
 	broken := errors.New("injected source error")
 	_, err = postgres.StageCharges(t.Context(), conn, func(yield func(postgres.Charge, error) bool) {
-		if yield(postgres.Charge{SubscriptionUID: firstUID, WindowStart: chargeHour, Source: "subscription"}, nil) {
+		if yield(postgres.Charge{UID: firstUID, Row: charge.Row{Window: chargeHour, Source: "subscription"}}, nil) {
 			yield(postgres.Charge{}, broken)
 		}
 	})

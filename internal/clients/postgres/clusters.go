@@ -2,18 +2,11 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 )
-
-//go:embed sql/claim_cluster.sql
-var claimClusterSQL string
-
-//go:embed sql/known_cluster.sql
-var knownClusterSQL string
 
 // An Owner identifies a cluster. ClusterID scopes its rows, and Identity is the UID
 // of its kube-system namespace.
@@ -31,7 +24,7 @@ func ClaimCluster(ctx context.Context, db DB, o Owner) error {
 	}
 	holder, err := clusterHolder(ctx, db, o.ClusterID)
 	if errors.Is(err, pgx.ErrNoRows) {
-		if _, err = db.Exec(ctx, claimClusterSQL, pgx.StrictNamedArgs{"cluster_id": o.ClusterID, "identity": o.Identity}); err == nil {
+		if _, err = db.Exec(ctx, sqlFile("claim_cluster"), pgx.StrictNamedArgs{"cluster_id": o.ClusterID, "identity": o.Identity}); err == nil {
 			holder, err = clusterHolder(ctx, db, o.ClusterID)
 		}
 	}
@@ -47,11 +40,7 @@ func ClaimCluster(ctx context.Context, db DB, o Owner) error {
 }
 
 func clusterHolder(ctx context.Context, db DB, clusterID string) (string, error) {
-	rows, err := db.Query(ctx, "SELECT identity FROM cluster_ids WHERE cluster_id = $1", clusterID)
-	if err != nil {
-		return "", err
-	}
-	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[string])
+	return One[string](ctx, db, NewQuery("", "SELECT identity FROM cluster_ids WHERE cluster_id = $1", clusterID))
 }
 
 // FormerClusterIDs returns the other IDs that the cluster has claimed. Its
@@ -63,7 +52,7 @@ func FormerClusterIDs(ctx context.Context, db DB, o Owner) ([]string, error) {
 // RequireCluster returns an error that lists the claimed IDs if clusterID has no
 // claim, Subscription, charge or collected hour.
 func RequireCluster(ctx context.Context, db DB, clusterID string) error {
-	found, err := clusterIDs(ctx, db, knownClusterSQL, clusterID)
+	found, err := clusterIDs(ctx, db, sqlFile("known_cluster"), clusterID)
 	if err != nil || len(found) > 0 {
 		return err
 	}
@@ -75,13 +64,5 @@ func RequireCluster(ctx context.Context, db DB, clusterID string) error {
 }
 
 func clusterIDs(ctx context.Context, db DB, sql string, args ...any) ([]string, error) {
-	rows, err := db.Query(ctx, sql, args...)
-	if err != nil {
-		return nil, fmt.Errorf("cannot list cluster IDs: %w", err)
-	}
-	ids, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return nil, fmt.Errorf("cannot list cluster IDs: %w", err)
-	}
-	return ids, nil
+	return All[string](ctx, db, NewQuery("list cluster IDs", sql, args...))
 }

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
@@ -10,17 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
-)
-
-var (
-	//go:embed sql/collector_progress.sql
-	collectorProgressSQL string
-
-	//go:embed sql/collected_hours.sql
-	collectedHoursSQL string
-
-	//go:embed sql/charge_coverage.sql
-	chargeCoverageSQL string
 )
 
 // CollectorProgress is how far a cluster's two periodic jobs have come: the allocation
@@ -34,16 +22,8 @@ type CollectorProgress struct {
 
 // ReadCollectorProgress returns the progress of a scope.
 func ReadCollectorProgress(ctx context.Context, db DB, s Scope) (CollectorProgress, error) {
-	rows, err := queryStructs[struct{ FirstHour, LastHour, CollectedAt, ChargedAt, FirstCharge *time.Time }](ctx, db, collectorProgressSQL,
-		pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
-	if err != nil {
-		return CollectorProgress{}, fmt.Errorf("cannot read the progress of the collectors: %w", err)
-	}
-	r := rows[0]
-	return CollectorProgress{
-		FirstHour: orZero(r.FirstHour), LastHour: orZero(r.LastHour),
-		CollectedAt: orZero(r.CollectedAt), ChargedAt: orZero(r.ChargedAt), FirstCharge: orZero(r.FirstCharge),
-	}, nil
+	return One[CollectorProgress](ctx, db, NewQuery("read the progress of the collectors", sqlFile("collector_progress"),
+		pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation}))
 }
 
 // A CollectedHour is an entry of the ledger, which records the outcome of collecting
@@ -61,13 +41,7 @@ type CollectedHour struct {
 
 // CollectedHours returns a cluster's ledger entries of all aggregations, oldest first.
 func CollectedHours(ctx context.Context, db DB, s Scope, hours Hours) ([]CollectedHour, error) {
-	entries, err := queryStructs[CollectedHour](ctx, db, collectedHoursSQL, pgx.StrictNamedArgs{
-		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": hours.First, "end_hour": hours.End,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the collected hours: %w", err)
-	}
-	return entries, nil
+	return All[CollectedHour](ctx, db, NewQuery("read the collected hours", sqlFile("collected_hours"), s.during(hours)))
 }
 
 // A ChargeCoverage is an activated Subscription and the hours it has charges for.
@@ -83,10 +57,10 @@ type ChargeCoverage struct {
 	FinalizedThrough  *time.Time
 	Released          bool
 
-	FinalFees   []Hours `db:"-"` // Sorted and disjoint.
-	Provisional []Hours `db:"-"` // Sorted and disjoint.
-	Missing     bool    `db:"-"` // A charge run found no object.
-	Superseded  bool    `db:"-"` // A restored copy is billed for its remaining time.
+	FinalFees   []Hours // Sorted and disjoint.
+	Provisional []Hours // Sorted and disjoint.
+	Missing     bool    // A charge run found no object.
+	Superseded  bool    // A restored copy is billed for its remaining time.
 }
 
 type timeRanges = pgtype.Multirange[pgtype.Range[time.Time]]
@@ -95,14 +69,14 @@ type timeRanges = pgtype.Multirange[pgtype.Range[time.Time]]
 // A uid selects that Subscription and the others that have had its name.
 // The charges of the uids in skip are not read.
 func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Hours, skip []string) ([]ChargeCoverage, error) {
-	rows, err := queryStructs[struct {
+	rows, err := All[struct {
 		ChargeCoverage
 
-		FeeRanges         timeRanges `db:"final_fees"`
-		ProvisionalRanges timeRanges `db:"provisional"`
-	}](ctx, db, chargeCoverageSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End, "skip": skip})
+		FinalFees, Provisional timeRanges
+	}](ctx, db, NewQuery("read which hours were charged", sqlFile("charge_coverage"),
+		pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "first_window": hours.First, "end_window": hours.End, "skip": skip}))
 	if err != nil {
-		return nil, fmt.Errorf("cannot read which hours were charged: %w", err)
+		return nil, err
 	}
 	superseded, err := supersededByUID(ctx, db, clusterID)
 	if err != nil {
@@ -110,9 +84,9 @@ func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Ho
 	}
 	all := make([]ChargeCoverage, len(rows))
 	for i, r := range rows {
-		r.FinalFees, r.Provisional = rangesToHours(r.FeeRanges), rangesToHours(r.ProvisionalRanges)
-		r.Superseded, r.Missing = superseded[r.UID]
 		all[i] = r.ChargeCoverage
+		all[i].FinalFees, all[i].Provisional = rangesToHours(r.FinalFees), rangesToHours(r.Provisional)
+		all[i].Superseded, all[i].Missing = superseded[r.UID]
 	}
 	return all, nil
 }
@@ -122,13 +96,13 @@ func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Ho
 // not exist yet.
 func supersededByUID(ctx context.Context, db DB, clusterID string) (map[string]bool, error) {
 	superseded := map[string]bool{}
-	if found, err := exists(ctx, db, "SELECT to_regclass('missing_subscriptions') IS NOT NULL"); err != nil || !found {
+	if found, err := One[bool](ctx, db, NewQuery("", "SELECT to_regclass('missing_subscriptions') IS NOT NULL")); err != nil || !found {
 		return superseded, err
 	}
-	rows, err := queryStructs[struct {
+	rows, err := All[struct {
 		UID        string
 		Superseded bool
-	}](ctx, db, "SELECT uid::text, superseded_by IS NOT NULL AS superseded FROM missing_subscriptions WHERE cluster_id = $1", clusterID)
+	}](ctx, db, NewQuery("", "SELECT uid::text, superseded_by IS NOT NULL AS superseded FROM missing_subscriptions WHERE cluster_id = $1", clusterID))
 	for _, r := range rows {
 		superseded[r.UID] = r.Superseded
 	}

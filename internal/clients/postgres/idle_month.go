@@ -2,30 +2,15 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
-)
-
-var (
-	//go:embed sql/idle_offerings.sql
-	idleOfferingsSQL string
-
-	//go:embed sql/idle_quantities.sql
-	idleQuantitiesSQL string
-
-	//go:embed sql/idle_month.sql
-	idleMonthSQL string
-
-	//go:embed sql/idle_shares.sql
-	idleSharesSQL string
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // An IdleMonth reads the inputs and results of sharing one month's idle cost.
@@ -36,22 +21,17 @@ type IdleMonth struct {
 }
 
 func (m IdleMonth) args() pgx.NamedArgs {
-	return pgx.NamedArgs{"cluster_id": m.ClusterID, "from": m.Month.From, "to": m.Month.To, "meters": idle.Meters()}
+	return pgx.NamedArgs{"cluster_id": m.ClusterID, "from": m.Month.From, "to": m.Month.To, "meters": meter.Requestable()}
 }
 
-func readIdle[T any](ctx context.Context, m IdleMonth, what, sql string, args pgx.NamedArgs, scan pgx.RowToFunc[T]) ([]T, error) {
-	rows, _ := m.DB.Query(ctx, sql, args) // CollectRows returns the error.
-	all, err := pgx.CollectRows(rows, scan)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read %s of %s: %w", what, m.Month, err)
-	}
-	return all, nil
+func (m IdleMonth) query(what, sql string, args pgx.NamedArgs) Query {
+	return NewQuery(fmt.Sprintf("read %s of %s", what, m.Month), sql, args)
 }
 
 // SharingOfferings returns the ids of the Offering versions that set shareIdle. It works
 // on every schema and needs no privilege on the idle tables, so call it first.
 func (m IdleMonth) SharingOfferings(ctx context.Context) ([]int64, error) {
-	return readIdle(ctx, m, "the Offerings that share the idle cost", idleOfferingsSQL, m.args(), pgx.RowTo[int64])
+	return All[int64](ctx, m.DB, m.query("the Offerings that share the idle cost", sqlFile("idle_offerings"), m.args()))
 }
 
 // Quantities returns the final quantities of all Subscriptions through their cut-offs,
@@ -64,33 +44,35 @@ func (m IdleMonth) Quantities(ctx context.Context, sharing []int64, cutoffs map[
 	}
 	args := m.args()
 	args["sharing"], args["uids"], args["last"], args["all_hours"] = append([]int64{}, sharing...), uids, last, cutoffs == nil
-	return readIdle(ctx, m, "the billed quantities", idleQuantitiesSQL, args, func(row pgx.CollectableRow) (q idle.Quantity, err error) {
-		var units pgtype.Numeric
-		err = row.Scan(&q.UID, &q.VersionID, &q.Meter, &units, &q.Sharing)
-		q.Units = numericToRat(units)
-		return q, err
-	})
+	return All[idle.Quantity](ctx, m.DB, m.query("the billed quantities", sqlFile("idle_quantities"), args))
 }
 
 // Pools returns the idle cost that is stored now, ordered by meter and currency, and in
 // ascending order the hours with measured usage that lack it.
 func (m IdleMonth) Pools(ctx context.Context, quantities []idle.Quantity) (pools []idle.Pool, missing []time.Time, err error) {
-	pools, err = readIdle(ctx, m, "the idle cost", idleMonthSQL, m.args(), func(row pgx.CollectableRow) (p idle.Pool, err error) {
-		var measured pgtype.Numeric
-		var hours []time.Time
-		err = row.Scan(&p.Meter, &p.Currency, &p.Idle, &measured, &hours)
-		p.Measured, p.Billed, missing = numericToRat(measured), idle.Billed(p.Meter, quantities), append(missing, hours...)
-		return p, err
+	type row struct {
+		idle.Pool
+
+		Missing []time.Time
+	}
+	err = Each(ctx, m.DB, m.query("the idle cost", sqlFile("idle_month"), m.args()), func(r *row) error {
+		if missing = append(missing, r.Missing...); r.Currency != "" {
+			r.Billed = idle.Billed(r.Meter, quantities)
+			pools = append(pools, r.Pool)
+		}
+		return nil
 	})
 	slices.SortFunc(missing, time.Time.Compare)
-	return slices.DeleteFunc(pools, func(p idle.Pool) bool { return p.Currency == "" }), slices.CompactFunc(missing, time.Time.Equal), err
+	return pools, slices.CompactFunc(missing, time.Time.Equal), err
 }
 
 // StorePools records the pools of a close, after its row in billing_periods.
 func (m IdleMonth) StorePools(ctx context.Context, pools []idle.Pool) error {
 	for _, p := range pools {
-		_, err := m.DB.Exec(ctx, "INSERT INTO idle_pools (cluster_id, period, meter, currency, idle_micros, measured, billed) VALUES ($1, $2, $3, $4, $5, $6, $7)",
-			m.ClusterID, m.Month.From, string(p.Meter), p.Currency, int64(p.Idle), truncatedNumeric(p.Measured), truncatedNumeric(p.Billed))
+		_, err := m.DB.Exec(ctx, sqlFile("add_idle_pool"), pgx.StrictNamedArgs{
+			"cluster_id": m.ClusterID, "period": m.Month.From, "meter": string(p.Meter), "currency": p.Currency,
+			"idle_micros": int64(p.Idle), "measured": truncatedNumeric(p.Measured), "billed": truncatedNumeric(p.Billed),
+		})
 		if err != nil {
 			return fmt.Errorf("cannot write to table idle_pools: %w", err)
 		}
@@ -100,13 +82,8 @@ func (m IdleMonth) StorePools(ctx context.Context, pools []idle.Pool) error {
 
 // StoredPools returns what StorePools recorded, ordered by meter and currency.
 func (m IdleMonth) StoredPools(ctx context.Context) ([]idle.Pool, error) {
-	const sql = "SELECT meter, currency, idle_micros, measured, billed FROM idle_pools WHERE cluster_id = @cluster_id AND period = @from ORDER BY 1, 2"
-	return readIdle(ctx, m, "the shared idle cost", sql, m.args(), func(row pgx.CollectableRow) (p idle.Pool, err error) {
-		var measured, billed pgtype.Numeric
-		err = row.Scan(&p.Meter, &p.Currency, &p.Idle, &measured, &billed)
-		p.Measured, p.Billed = numericToRat(measured), numericToRat(billed)
-		return p, err
-	})
+	const sql = "SELECT meter, currency, idle_micros AS idle, measured, billed FROM idle_pools WHERE cluster_id = @cluster_id AND period = @from ORDER BY 1, 2"
+	return All[idle.Pool](ctx, m.DB, m.query("the shared idle cost", sql, m.args()))
 }
 
 // A BookedShare is an idle share on a statement, and the pool that it was taken from.
@@ -124,11 +101,5 @@ func (m IdleMonth) BookedShares(ctx context.Context, uid string) ([]BookedShare,
 	}
 	args := m.args()
 	args["id"], args["uid"] = idle.ID(m.Month), uid
-	return readIdle(ctx, m, "the idle shares", idleSharesSQL, args, func(row pgx.CollectableRow) (s BookedShare, err error) {
-		var units, measured, billed pgtype.Numeric
-		err = row.Scan(&s.Meter, &s.Currency, &s.Amount, &units, &s.Pool.Idle, &measured, &billed)
-		s.UID, s.Units, s.Sharing = uid, numericToRat(units), true
-		s.Pool.Meter, s.Pool.Currency, s.Pool.Measured, s.Pool.Billed = s.Meter, s.Currency, numericToRat(measured), numericToRat(billed)
-		return s, err
-	})
+	return All[BookedShare](ctx, m.DB, m.query("the idle shares", sqlFile("idle_shares"), args))
 }

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"strings"
 	"time"
@@ -12,83 +11,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
-var (
-	//go:embed sql/read_ledger.sql
-	readLedgerSQL string
-
-	//go:embed sql/ledger_span.sql
-	ledgerSpanSQL string
-
-	//go:embed sql/record_hour.sql
-	recordHourSQL string
-
-	//go:embed sql/finalize_remaining.sql
-	finalizeRemainingSQL string
-
-	//go:embed sql/summary_is_stale.sql
-	summaryIsStaleSQL string
-
-	//go:embed sql/refresh_summary.sql
-	refreshSummarySQL string
-)
-
 // ReadBoundaryInput returns the input for computing the boundary, the hour before which
 // all usage is final and can no longer change. It includes the hours [first, last] of
 // the ledger, the table that records the outcome of fetching each hour from OpenCost.
 // The caller sets the Collecting field.
 func ReadBoundaryInput(ctx context.Context, db DB, s Scope, first, last time.Time) (collection.BoundaryInput, error) {
-	input, err := s.readBoundaryInput(ctx, db, first, last)
+	purpose := fmt.Sprintf("read the ledger of cluster %q", s.ClusterID)
+	input, err := One[collection.BoundaryInput](ctx, db, NewQuery(purpose, sqlFile("ledger_span"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation}))
 	if err != nil {
-		return collection.BoundaryInput{}, fmt.Errorf("cannot read the ledger of cluster %q: %w", s.ClusterID, err)
+		return input, err
 	}
-	return input, nil
-}
-
-func (s Scope) readBoundaryInput(ctx context.Context, db DB, first, last time.Time) (collection.BoundaryInput, error) {
-	rows, err := db.Query(ctx, ledgerSpanSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
-	if err != nil {
-		return collection.BoundaryInput{}, err
-	}
-	span, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[struct {
-		First         *time.Time
-		LastCollected *time.Time
-		EarliestOpen  *time.Time
-		Measured      bool
-	}])
-	if err != nil {
-		return collection.BoundaryInput{}, err
-	}
-
-	rows, err = db.Query(ctx, readLedgerSQL, pgx.StrictNamedArgs{
+	input.Ledger.Entries, err = All[collection.Entry](ctx, db, NewQuery(purpose, sqlFile("read_ledger"), pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": first, "last_hour": last,
-	})
-	if err != nil {
-		return collection.BoundaryInput{}, err
-	}
-	entries, err := pgx.CollectRows(rows, pgx.RowToStructByName[collection.Entry])
-	if err != nil {
-		return collection.BoundaryInput{}, err
-	}
-	for i := range entries {
-		entries[i].Hour = entries[i].Hour.UTC()
-	}
-
-	return collection.BoundaryInput{
-		Measured:     span.Measured,
-		EarliestOpen: orZero(span.EarliestOpen),
-		Ledger: collection.Ledger{
-			First:         orZero(span.First),
-			LastCollected: orZero(span.LastCollected),
-			Entries:       entries,
-		},
-	}, nil
-}
-
-func orZero(t *time.Time) time.Time {
-	if t == nil {
-		return time.Time{}
-	}
-	return t.UTC()
+	}))
+	return input, err
 }
 
 // An HourRecord is the outcome of collecting one hour. Doubt, if set, is why its usage
@@ -130,16 +66,12 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 		}
 	}
 
-	_, err := db.Exec(ctx, recordHourSQL, pgx.StrictNamedArgs{
+	return exec(ctx, db, NewQuery(fmt.Sprintf("record hour %q as %s", r.Hour.UTC().Format(time.RFC3339), r.State), sqlFile("record_hour"), pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": r.Hour, "state": string(r.State),
 		"failures": failures, "last_error": lastError, "late_changes": r.Late, "updated_at": at,
 		"cpu_average": average, "name_matching": matching, "doubt": string(r.Doubt), "row_count": r.Rows,
 		"idle_gpu_rows": r.Corrections.IdleGPUs, "dropped_gpu_rows": r.Corrections.DroppedGPUs,
-	})
-	if err != nil {
-		return fmt.Errorf("cannot record hour %q as %s: %w", r.Hour.UTC().Format(time.RFC3339), r.State, err)
-	}
-	return nil
+	}))
 }
 
 // sanitizeMessage truncates text and replaces the bytes that PostgreSQL rejects.
@@ -162,36 +94,21 @@ type FinalizeBounds struct {
 // FinalizeRemaining finalizes the rows that earlier runs left provisional and
 // returns their number.
 func FinalizeRemaining(ctx context.Context, db DB, s Scope, t FinalizeBounds, at time.Time) (int64, error) {
-	rows, err := db.Query(ctx, finalizeRemainingSQL, pgx.StrictNamedArgs{
+	return One[int64](ctx, db, NewQuery(fmt.Sprintf("finalize provisional allocations before hour %q", t.Pinned.UTC().Format(time.RFC3339)), sqlFile("finalize_remaining"), pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "pinned": t.Pinned, "oldest": t.Oldest,
 		"excluded_hours": append([]time.Time{}, t.Excluded...), "updated_at": at,
-	})
-	if err != nil {
-		return 0, fmt.Errorf("cannot finalize provisional allocations before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
-	}
-	n, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int64])
-	if err != nil {
-		return 0, fmt.Errorf("cannot finalize provisional allocations before hour %q: %w", t.Pinned.UTC().Format(time.RFC3339), err)
-	}
-	return n, nil
+	}))
 }
 
 // SummaryIsStale reports whether the summary view differs from the daily rollup on
 // any day in [first, last].
 func SummaryIsStale(ctx context.Context, db DB, s Scope, first, last time.Time) (bool, error) {
-	stale, err := exists(ctx, db, summaryIsStaleSQL, pgx.StrictNamedArgs{
+	return One[bool](ctx, db, NewQuery("compare the summary of the allocations", sqlFile("summary_is_stale"), pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_day": first.UTC(), "last_day": last.UTC(),
-	})
-	if err != nil {
-		return false, fmt.Errorf("cannot compare the summary of the allocations: %w", err)
-	}
-	return stale, nil
+	}))
 }
 
 // RefreshSummary refreshes the summary view without blocking readers.
 func RefreshSummary(ctx context.Context, db DB) error {
-	if _, err := db.Exec(ctx, refreshSummarySQL); err != nil {
-		return fmt.Errorf("cannot refresh the summary of the allocations: %w", err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery("refresh the summary of the allocations", sqlFile("refresh_summary")))
 }

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
@@ -12,36 +11,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
-var (
-	//go:embed sql/overdue_hours.sql
-	overdueHoursSQL string
-
-	//go:embed sql/record_missed_hours.sql
-	recordMissedHoursSQL string
-
-	//go:embed sql/ledger_totals.sql
-	ledgerTotalsSQL string
-)
-
 // OverdueHours returns, in ascending order, the hours that are too old to be fetched
 // again (before oldest) although OpenCost never gave a complete response for them. It
 // omits those already recorded as missed.
 func OverdueHours(ctx context.Context, db DB, s Scope, oldest time.Time) ([]time.Time, error) {
-	var first, until time.Time
 	overdue := []time.Time{} // Nil would be NULL as a parameter.
-	rows, err := db.Query(ctx, overdueHoursSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest})
-	if err == nil {
-		_, err = pgx.ForEachRow(rows, []any{&first, &until}, func() error {
-			for h := first.UTC(); h.Before(until); h = h.Add(hour.Length) {
-				overdue = append(overdue, h)
-			}
-			return nil
-		})
-	}
-	if err != nil {
-		return nil, fmt.Errorf("cannot list the uncollected hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
-	}
-	return overdue, nil
+	q := NewQuery(fmt.Sprintf("list the uncollected hours before %q", oldest.UTC().Format(time.RFC3339)), sqlFile("overdue_hours"),
+		pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest})
+	err := Each(ctx, db, q, func(gap *struct{ First, Until time.Time }) error {
+		for h := gap.First; h.Before(gap.Until); h = h.Add(hour.Length) {
+			overdue = append(overdue, h)
+		}
+		return nil
+	})
+	return overdue, err
 }
 
 // RecordMissedHours records the overdue hours before oldest as missed. It returns
@@ -52,17 +35,8 @@ func RecordMissedHours(ctx context.Context, db DB, s Scope, oldest, at time.Time
 	if err != nil {
 		return nil, err
 	}
-	var missed []time.Time
-	rows, err := db.Query(ctx, recordMissedHoursSQL, pgx.StrictNamedArgs{
-		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest, "overdue": overdue, "updated_at": at,
-	})
-	if err == nil {
-		missed, err = pgx.CollectRows(rows, pgx.RowTo[time.Time])
-	}
-	if err != nil {
-		return nil, fmt.Errorf("cannot record the missed hours before %q: %w", oldest.UTC().Format(time.RFC3339), err)
-	}
-	return missed, nil
+	return All[time.Time](ctx, db, NewQuery(fmt.Sprintf("record the missed hours before %q", oldest.UTC().Format(time.RFC3339)), sqlFile("record_missed_hours"),
+		pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "oldest": oldest, "overdue": overdue, "updated_at": at}))
 }
 
 // LedgerTotals are sums over a scope's ledger, which records the outcome of collecting
@@ -78,30 +52,25 @@ type LedgerTotals struct {
 
 // SumLedger returns the totals of a scope.
 func SumLedger(ctx context.Context, db DB, s Scope) (LedgerTotals, error) {
-	var (
-		doubt                      collection.Doubt
-		provisional                bool
-		hours, late, idle, dropped int64
-	)
+	type group struct {
+		Doubt                                           collection.Doubt
+		Provisional                                     bool
+		Hours, LateChanges, IdleGPURows, DroppedGPURows int64
+	}
 	t := LedgerTotals{Incomplete: map[collection.Doubt]int64{}}
-	rows, err := db.Query(ctx, ledgerTotalsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
-	if err == nil {
-		_, err = pgx.ForEachRow(rows, []any{&doubt, &provisional, &hours, &late, &idle, &dropped}, func() error {
-			t.LateChanges += late
-			t.IdleGPURows += idle
-			t.DroppedGPURows += dropped
-			switch {
-			case doubt == "":
-			case provisional:
-				t.Doubtful += hours
-			default:
-				t.Incomplete[doubt] += hours
-			}
-			return nil
-		})
-	}
-	if err != nil {
-		return LedgerTotals{}, fmt.Errorf("cannot sum the ledger of cluster %q: %w", s.ClusterID, err)
-	}
-	return t, nil
+	q := NewQuery(fmt.Sprintf("sum the ledger of cluster %q", s.ClusterID), sqlFile("ledger_totals"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
+	err := Each(ctx, db, q, func(g *group) error {
+		t.LateChanges += g.LateChanges
+		t.IdleGPURows += g.IdleGPURows
+		t.DroppedGPURows += g.DroppedGPURows
+		switch {
+		case g.Doubt == "":
+		case g.Provisional:
+			t.Doubtful += g.Hours
+		default:
+			t.Incomplete[g.Doubt] += g.Hours
+		}
+		return nil
+	})
+	return t, err
 }

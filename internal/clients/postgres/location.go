@@ -3,7 +3,6 @@ package postgres
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,17 +11,6 @@ import (
 	"unicode"
 
 	"github.com/jackc/pgx/v5"
-)
-
-var (
-	//go:embed sql/installed_schemas.sql
-	installedSchemasSQL string
-
-	//go:embed sql/stored_cluster_ids.sql
-	storedClusterIDsSQL string
-
-	//go:embed sql/cluster_activity.sql
-	clusterActivitySQL string
 )
 
 // DefaultClusterID is used when CLUSTER_ID is not set.
@@ -102,7 +90,7 @@ func checkLocation(ctx context.Context, cfg Config) error {
 // spellings of configured that have rows.
 func storedLocations(ctx context.Context, tx pgx.Tx, configured Location) (fresh Location, stored []Location, err error) {
 	want := configured.trimmed()
-	schemas, err := queryStructs[struct{ Name string }](ctx, tx, installedSchemasSQL, versionTable)
+	schemas, err := All[struct{ Name string }](ctx, tx, NewQuery("", sqlFile("installed_schemas"), versionTable))
 	if err != nil {
 		return Location{}, nil, err
 	}
@@ -115,7 +103,7 @@ func storedLocations(ctx context.Context, tx pgx.Tx, configured Location) (fresh
 		if err := setLocalSchema(ctx, tx, schema.Name); err != nil {
 			return Location{}, nil, err
 		}
-		ids, err := clusterIDs(ctx, tx, storedClusterIDsSQL)
+		ids, err := clusterIDs(ctx, tx, sqlFile("stored_cluster_ids"))
 		if err != nil {
 			return Location{}, nil, err
 		}
@@ -142,8 +130,8 @@ func setLocalSchema(ctx context.Context, tx pgx.Tx, schema string) error {
 // A locationCandidate is a spelling that has rows. Identity is the kube-system
 // namespace UID of the cluster that reserved (claimed) the ID.
 type locationCandidate struct {
-	Where     Location `db:"-"`
-	Identity  string   // Empty if the ID was never claimed.
+	Where     Location
+	Identity  string // Empty if the ID was never claimed.
 	WrittenAt time.Time
 	UIDs      []string // Of its Subscriptions, sorted.
 }
@@ -154,7 +142,7 @@ func readCandidates(ctx context.Context, tx pgx.Tx, stored []Location) ([]locati
 		if err := setLocalSchema(ctx, tx, l.Schema); err != nil {
 			return nil, err
 		}
-		rows, err := queryStructs[locationCandidate](ctx, tx, clusterActivitySQL, l.ClusterID)
+		rows, err := All[locationCandidate](ctx, tx, NewQuery("", sqlFile("cluster_activity"), l.ClusterID))
 		if err != nil {
 			return nil, err
 		}

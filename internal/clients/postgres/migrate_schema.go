@@ -41,11 +41,11 @@ func rejectIgnoredSchema(ctx context.Context, cfg Config) error {
 		if conn.Conn().PgConn().CustomData()[pooledKey] == nil {
 			return nil
 		}
-		installed, err := exists(ctx, conn, "SELECT coalesce(has_table_privilege(to_regclass($1), 'SELECT'), false)", versionTable)
+		installed, err := One[bool](ctx, conn, NewQuery("", "SELECT coalesce(has_table_privilege(to_regclass($1), 'SELECT'), false)", versionTable))
 		if err != nil || !installed {
 			return err
 		}
-		if found, err := clusterIDs(ctx, conn, knownClusterSQL, cfg.Owner.ClusterID); err != nil || len(found) == 0 {
+		if found, err := clusterIDs(ctx, conn, sqlFile("known_cluster"), cfg.Owner.ClusterID); err != nil || len(found) == 0 {
 			return err
 		}
 		return fmt.Errorf("cannot create the tables in schema %q: cluster %q already has rows in the role's default schema, and a second copy would "+

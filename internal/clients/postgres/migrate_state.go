@@ -2,15 +2,11 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 )
-
-//go:embed sql/schema_state.sql
-var schemaStateSQL string
 
 // initialTables are created by the first migrations and must not exist before them.
 var initialTables = []string{
@@ -28,20 +24,16 @@ type schemaState struct {
 	// Elsewhere lists the other schemas with a version table, if no schema is configured.
 	Elsewhere []string
 
-	Version uint `db:"-"`
-	Dirty   bool `db:"-"`
+	Version uint
+	Dirty   bool
 }
 
 func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
-	rows, err := db.Query(ctx, schemaStateSQL, pgx.StrictNamedArgs{
+	state, err := One[schemaState](ctx, db, NewQuery("read the state of the schema", sqlFile("schema_state"), pgx.StrictNamedArgs{
 		"schema": schema, "version_table": versionTable, "tables": initialTables,
-	})
+	}))
 	if err != nil {
-		return schemaState{}, fmt.Errorf("cannot read the state of the schema: %w", err)
-	}
-	state, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[schemaState])
-	if err != nil {
-		return schemaState{}, fmt.Errorf("cannot read the state of the schema: %w", err)
+		return state, err
 	}
 	if state.Home == "" && schema == "" {
 		return schemaState{}, errors.New("cannot select a schema: no schema in the search path exists")
@@ -51,14 +43,12 @@ func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 	}
 
 	// An empty table means version 0: it is created before the first migration.
-	rows, err = db.Query(ctx, "SELECT version, dirty FROM "+versionTable+" ORDER BY version DESC LIMIT 1")
-	if err != nil {
-		return schemaState{}, fmt.Errorf("cannot read the schema's version: %w", err)
-	}
-	if _, err := pgx.ForEachRow(rows, []any{&state.Version, &state.Dirty}, func() error { return nil }); err != nil {
-		return schemaState{}, fmt.Errorf("cannot read the schema's version: %w", err)
-	}
-	return state, nil
+	q := NewQuery("read the schema's version", "SELECT version, dirty FROM "+versionTable+" ORDER BY version DESC LIMIT 1")
+	err = Each(ctx, db, q, func(latest *schemaState) error {
+		state.Version, state.Dirty = latest.Version, latest.Dirty
+		return nil
+	})
+	return state, err
 }
 
 // upToDate reports whether all migrations are applied. It returns an error if the

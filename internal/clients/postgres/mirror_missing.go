@@ -2,21 +2,12 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"iter"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-)
-
-var (
-	//go:embed sql/stage_subscriptions.sql
-	stageSubscriptionsSQL string
-
-	//go:embed sql/add_missing_subscriptions.sql
-	addMissingSubscriptionsSQL string
 )
 
 // AddMissingSubscriptions updates the mirror, the database's versioned copy of the
@@ -30,25 +21,17 @@ var (
 func AddMissingSubscriptions(
 	ctx context.Context, db DB, clusterID string, at time.Time, subscriptions iter.Seq2[Subscription, error], each func(uid string, id int64),
 ) error {
-	if _, err := db.Exec(ctx, stageSubscriptionsSQL); err != nil {
+	if _, err := db.Exec(ctx, sqlFile("stage_subscriptions")); err != nil {
 		return fmt.Errorf("cannot create the staging table for subscriptions: %w", err)
 	}
 	if _, err := copyRows(ctx, db, "staged_subscriptions", []string{"object"}, documents(subscriptions)); err != nil {
 		return fmt.Errorf("cannot stage subscriptions: %w", err)
 	}
-	rows, err := db.Query(ctx, addMissingSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "valid_from": at})
-	if err != nil {
-		return fmt.Errorf("cannot mirror subscriptions: %w", err)
-	}
-	var uid string
-	var id int64
-	if _, err := pgx.ForEachRow(rows, []any{&uid, &id}, func() error {
-		each(uid, id)
+	q := NewQuery("mirror subscriptions", sqlFile("add_missing_subscriptions"), pgx.StrictNamedArgs{"cluster_id": clusterID, "valid_from": at})
+	return Each(ctx, db, q, func(v *Version) error {
+		each(v.UID, v.ID)
 		return nil
-	}); err != nil {
-		return fmt.Errorf("cannot mirror subscriptions: %w", err)
-	}
-	return nil
+	})
 }
 
 func documents(subscriptions iter.Seq2[Subscription, error]) iter.Seq2[[]any, error] {

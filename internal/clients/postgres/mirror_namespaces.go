@@ -2,15 +2,10 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
-	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 )
-
-//go:embed sql/backfill_namespaces.sql
-var backfillNamespacesSQL string
 
 // A Namespace is a Kubernetes namespace. Its uid tells it from earlier ones of the
 // same name, which may have belonged to another tenant.
@@ -28,11 +23,7 @@ func BackfillNamespaces(ctx context.Context, db DB, clusterID string, listedAt t
 	for i, n := range live {
 		names[i], uids[i], created[i] = n.Name, n.UID, n.CreatedAt
 	}
-	_, err := db.Exec(ctx, backfillNamespacesSQL, pgx.StrictNamedArgs{
+	return exec(ctx, db, NewQuery("record the namespace uids of earlier Subscriptions", sqlFile("backfill_namespaces"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "listed_at": listedAt, "names": names, "uids": uids, "created": created,
-	})
-	if err != nil {
-		return fmt.Errorf("cannot record the namespace uids of earlier Subscriptions: %w", err)
-	}
-	return nil
+	}))
 }

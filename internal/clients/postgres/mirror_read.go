@@ -2,23 +2,11 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-)
-
-var (
-	//go:embed sql/latest_offerings.sql
-	latestOfferingsSQL string
-
-	//go:embed sql/latest_subscriptions.sql
-	latestSubscriptionsSQL string
-
-	//go:embed sql/recorded_offerings.sql
-	recordedOfferingsSQL string
 )
 
 // A LatestOffering is the latest version of an existing Offering in the mirror, the
@@ -34,15 +22,7 @@ type LatestOffering struct {
 // LatestOfferings returns the cluster's Offerings that are not marked deleted,
 // ordered by UID.
 func LatestOfferings(ctx context.Context, db DB, clusterID string) ([]LatestOffering, error) {
-	rows, err := db.Query(ctx, latestOfferingsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the mirrored offerings: %w", err)
-	}
-	latest, err := pgx.CollectRows(rows, pgx.RowToStructByName[LatestOffering])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the mirrored offerings: %w", err)
-	}
-	return latest, nil
+	return All[LatestOffering](ctx, db, NewQuery("read the mirrored offerings", sqlFile("latest_offerings"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }
 
 // A LatestSubscription is the latest version of a Subscription. Empty
@@ -81,15 +61,7 @@ type LatestSubscription struct {
 // ancestors, ordered by UID. Other deleted Subscriptions are omitted because their
 // number is unbounded.
 func LatestSubscriptions(ctx context.Context, db DB, clusterID string) ([]LatestSubscription, error) {
-	rows, err := db.Query(ctx, latestSubscriptionsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the mirrored subscriptions: %w", err)
-	}
-	latest, err := pgx.CollectRows(rows, pgx.RowToStructByName[LatestSubscription])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the mirrored subscriptions: %w", err)
-	}
-	return latest, nil
+	return All[LatestSubscription](ctx, db, NewQuery("read the mirrored subscriptions", sqlFile("latest_subscriptions"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }
 
 // A RecordedOffering is a mirrored version of an Offering, including its terms.
@@ -127,15 +99,7 @@ func RecordedOfferings(ctx context.Context, db DB, clusterID string, keys ...Off
 		namespaces = append(namespaces, k.Namespace)
 		names = append(names, k.Name)
 	}
-	rows, err := db.Query(ctx, recordedOfferingsSQL, pgx.StrictNamedArgs{
+	return All[RecordedOffering](ctx, db, NewQuery(fmt.Sprintf("read %d recorded offerings", len(keys)), sqlFile("recorded_offerings"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "uids": uids, "namespaces": namespaces, "names": names,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read %d recorded offerings: %w", len(keys), err)
-	}
-	recorded, err := pgx.CollectRows(rows, pgx.RowToStructByName[RecordedOffering])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read %d recorded offerings: %w", len(keys), err)
-	}
-	return recorded, nil
+	}))
 }

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,17 +10,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-)
-
-var (
-	//go:embed sql/match_restores.sql
-	matchRestoresSQL string
-
-	//go:embed sql/add_restores.sql
-	addRestoresSQL string
-
-	//go:embed sql/complete_restores.sql
-	completeRestoresSQL string
 )
 
 // A RestoreCandidate is a Subscription object whose uid was never stored as activated.
@@ -81,11 +69,7 @@ func matchRestores(ctx context.Context, db DB, clusterID string, candidates []Re
 	if document, err = replaceNULsInJSON(document); err != nil {
 		return nil, err
 	}
-	rows, err := db.Query(ctx, matchRestoresSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "candidates": document})
-	if err != nil {
-		return nil, err
-	}
-	return pgx.CollectRows(rows, pgx.RowToStructByName[LatestSubscription])
+	return All[LatestSubscription](ctx, db, NewQuery("", sqlFile("match_restores"), pgx.StrictNamedArgs{"cluster_id": clusterID, "candidates": document}))
 }
 
 // addRestores matches the candidates under the lock and stores the new links.
@@ -110,7 +94,7 @@ func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, can
 			activations = append(activations, activatedAt[m.RestoredUID])
 		}
 	}
-	if _, err := tx.Exec(ctx, addRestoresSQL, pgx.StrictNamedArgs{
+	if _, err := tx.Exec(ctx, sqlFile("add_restores"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "restored_at": at, "uids": uids, "original_uids": originals, "activated_ats": activations,
 	}); err != nil {
 		return nil, err
@@ -125,20 +109,14 @@ func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, can
 // subscription_restores in a later statement.
 func LockRestores(ctx context.Context, tx DB, clusterID string) error {
 	work, scope := LockKey{Work: "subscription-restore", Scope: clusterID}.advisoryKeys()
-	if _, err := tx.Exec(ctx, "SELECT pg_advisory_xact_lock($1, $2)", work, scope); err != nil {
-		return fmt.Errorf("cannot take the subscription-restore lock: %w", err)
-	}
-	return nil
+	return exec(ctx, tx, NewQuery("take the subscription-restore lock", "SELECT pg_advisory_xact_lock($1, $2)", work, scope))
 }
 
 // CompleteRestores records that the restored objects with these uids no longer wait for
 // their dependencies, such as the Offering or parent, to be restored too. An earlier
 // completion time is kept.
 func CompleteRestores(ctx context.Context, db DB, clusterID string, at time.Time, uids ...string) error {
-	if _, err := db.Exec(ctx, completeRestoresSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "completed_at": at, "uids": uids}); err != nil {
-		return fmt.Errorf("cannot complete the restore of %d subscriptions: %w", len(uids), err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery(fmt.Sprintf("complete the restore of %d subscriptions", len(uids)), sqlFile("complete_restores"), pgx.StrictNamedArgs{"cluster_id": clusterID, "completed_at": at, "uids": uids}))
 }
 
 // OriginalUID returns the uid under which a restored Subscription is billed. Any
@@ -147,11 +125,7 @@ func OriginalUID(ctx context.Context, db DB, clusterID, uid string) (string, err
 	if uid == "" {
 		return "", nil
 	}
-	var original string
-	rows, err := db.Query(ctx, "SELECT original_uid::text FROM subscription_restores WHERE cluster_id = $1 AND uid::text = lower($2)", clusterID, uid)
-	if err == nil {
-		original, err = pgx.CollectExactlyOneRow(rows, pgx.RowTo[string])
-	}
+	original, err := One[string](ctx, db, NewQuery("", "SELECT original_uid::text FROM subscription_restores WHERE cluster_id = $1 AND uid::text = lower($2)", clusterID, uid))
 	if errors.Is(err, pgx.ErrNoRows) {
 		return uid, nil
 	}

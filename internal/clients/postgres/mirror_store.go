@@ -2,26 +2,11 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-)
-
-var (
-	//go:embed sql/store_offerings.sql
-	storeOfferingsSQL string
-
-	//go:embed sql/store_subscriptions.sql
-	storeSubscriptionsSQL string
-
-	//go:embed sql/mark_offerings_deleted.sql
-	markOfferingsDeletedSQL string
-
-	//go:embed sql/mark_subscriptions_deleted.sql
-	markSubscriptionsDeletedSQL string
 )
 
 // A Version identifies an object's latest row in the mirror, the database's versioned
@@ -58,12 +43,12 @@ func StoreSubscriptions(ctx context.Context, db DB, clusterID string, at time.Ti
 // MarkOfferingsDeleted sets deleted_at on the latest version of each Offering,
 // unless it is already set. It returns the number of rows changed.
 func MarkOfferingsDeleted(ctx context.Context, db DB, clusterID string, at time.Time, uids ...string) (int64, error) {
-	return markDeleted(ctx, db, markOfferingsDeletedSQL, clusterID, at, uids)
+	return markDeleted(ctx, db, sqlFile("mark_offerings_deleted"), clusterID, at, uids)
 }
 
 // MarkSubscriptionsDeleted is MarkOfferingsDeleted for Subscriptions.
 func MarkSubscriptionsDeleted(ctx context.Context, db DB, clusterID string, at time.Time, uids ...string) (int64, error) {
-	return markDeleted(ctx, db, markSubscriptionsDeletedSQL, clusterID, at, uids)
+	return markDeleted(ctx, db, sqlFile("mark_subscriptions_deleted"), clusterID, at, uids)
 }
 
 func markDeleted(ctx context.Context, db DB, sql, clusterID string, at time.Time, uids []string) (int64, error) {
@@ -129,7 +114,7 @@ func storeOfferings(ctx context.Context, db DB, clusterID string, at time.Time, 
 		}
 		rows = append(rows, mirroredOffering{mirrorRow: o.mirrorRow(sum), ResolvedPricing: o.ResolvedPricing})
 	}
-	return store(ctx, db, storeOfferingsSQL, clusterID, at, onlyMissing, rows)
+	return store(ctx, db, sqlFile("store_offerings"), clusterID, at, onlyMissing, rows)
 }
 
 func storeSubscriptions(ctx context.Context, db DB, clusterID string, at time.Time, items []Subscription) ([]Version, error) {
@@ -141,7 +126,7 @@ func storeSubscriptions(ctx context.Context, db DB, clusterID string, at time.Ti
 		}
 		rows = append(rows, row)
 	}
-	return store(ctx, db, storeSubscriptionsSQL, clusterID, at, false, rows)
+	return store(ctx, db, sqlFile("store_subscriptions"), clusterID, at, false, rows)
 }
 
 func (s Subscription) row() (mirroredSubscription, error) {
@@ -186,15 +171,7 @@ func store[T any](ctx context.Context, db DB, sql, clusterID string, at time.Tim
 	if objects, err = replaceNULsInJSON(objects); err != nil {
 		return nil, fmt.Errorf("cannot encode %d objects for the mirror: %w", len(items), err)
 	}
-	rows, err := db.Query(ctx, sql, pgx.StrictNamedArgs{
+	return All[Version](ctx, db, NewQuery(fmt.Sprintf("mirror %d objects", len(items)), sql, pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "objects": objects, "valid_from": at, "only_missing": onlyMissing,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot mirror %d objects: %w", len(items), err)
-	}
-	versions, err := pgx.CollectRows(rows, pgx.RowToStructByNameLax[Version])
-	if err != nil {
-		return nil, fmt.Errorf("cannot mirror %d objects: %w", len(items), err)
-	}
-	return versions, nil
+	}))
 }

@@ -15,16 +15,8 @@ import (
 // It takes a pool so that DDL locks are released immediately. Call it before
 // starting the transaction that writes the rows.
 func EnsureMonths(ctx context.Context, pool *pgxpool.Pool, first, last time.Time) (int, error) {
-	rows, err := pool.Query(ctx, "SELECT finops_ensure_months(@first, @last)",
-		pgx.StrictNamedArgs{"first": first, "last": last})
-	if err != nil {
-		return 0, fmt.Errorf("cannot create partitions from %s to %s: %w", month(first), month(last), err)
-	}
-	created, err := pgx.CollectExactlyOneRow(rows, pgx.RowTo[int])
-	if err != nil {
-		return 0, fmt.Errorf("cannot create partitions from %s to %s: %w", month(first), month(last), err)
-	}
-	return created, nil
+	return One[int](ctx, pool, NewQuery(fmt.Sprintf("create partitions from %s to %s", month(first), month(last)), "SELECT finops_ensure_months(@first, @last)",
+		pgx.StrictNamedArgs{"first": first, "last": last}))
 }
 
 func month(t time.Time) string { return t.UTC().Format("2006-01") }
@@ -42,14 +34,6 @@ const (
 // before at, and returns their names. It keeps partitions that contain provisional
 // rows or rows of another cluster.
 func DropMonths(ctx context.Context, db DB, table MonthlyTable, clusterID string, days int, at time.Time) ([]string, error) {
-	rows, err := db.Query(ctx, "SELECT finops_drop_months(@table, @cluster_id, @at, @days)",
-		pgx.StrictNamedArgs{"table": string(table), "cluster_id": clusterID, "at": at, "days": days})
-	if err != nil {
-		return nil, fmt.Errorf("cannot drop expired partitions of table %q: %w", table, err)
-	}
-	dropped, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return nil, fmt.Errorf("cannot drop expired partitions of table %q: %w", table, err)
-	}
-	return dropped, nil
+	return All[string](ctx, db, NewQuery(fmt.Sprintf("drop expired partitions of table %q", table), "SELECT finops_drop_months(@table, @cluster_id, @at, @days)",
+		pgx.StrictNamedArgs{"table": string(table), "cluster_id": clusterID, "at": at, "days": days}))
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -44,8 +46,8 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		return func(yield func(postgres.Charge, error) bool) {
 			for n, version := range versions {
 				c := postgres.Charge{
-					SubscriptionUID: fmt.Sprintf("00000000-0000-4000-8000-%012d", n), WindowStart: hour, Source: "cpuHour", AmountMicros: 1,
-					QuantityCoefficient: big.NewInt(1), Currency: "EUR", OfferingVersionID: offering, SubscriptionVersionID: version,
+					UID: fmt.Sprintf("00000000-0000-4000-8000-%012d", n), OfferingVersionID: offering, SubscriptionVersionID: version,
+					Row: charge.Row{Window: hour, Source: "cpuHour", Amount: 1, Quantity: big.NewRat(1, 1), Currency: "EUR"},
 				}
 				if !yield(c, nil) {
 					return
@@ -82,7 +84,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 
 	metered := func(yield func(postgres.MeteredSubscription) bool) {
 		for _, version := range versions {
-			if !yield(postgres.MeteredSubscription{VersionID: version, ActiveFrom: chargeHour, FirstWindow: hours.First, EndWindow: hours.End}) {
+			if !yield(postgres.MeteredSubscription{VersionID: version, Active: tick.ActivePeriod{ActivatedAt: chargeHour}, FirstWindow: hours.First, EndWindow: hours.End}) {
 				return
 			}
 		}
@@ -124,7 +126,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		must(err)
 		must(postgres.StageWindows(t.Context(), tx, func(yield func(postgres.ChargedWindow) bool) {
 			for c := range charges(unanalyzed) {
-				if !yield(postgres.ChargedWindow{SubscriptionUID: c.SubscriptionUID, First: unanalyzed, FinalizedThrough: unanalyzed}) {
+				if !yield(postgres.ChargedWindow{SubscriptionUID: c.UID, First: unanalyzed, FinalizedThrough: unanalyzed}) {
 					return
 				}
 			}

@@ -3,7 +3,6 @@ package postgres
 import (
 	"context"
 	"crypto/sha256"
-	_ "embed"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -11,32 +10,20 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
-)
-
-var (
-	//go:embed sql/find_pricebook.sql
-	findPriceBookSQL string
-
-	//go:embed sql/add_pricebook.sql
-	addPriceBookSQL string
-
-	//go:embed sql/keep_current_pricebook.sql
-	keepCurrentPriceBookSQL string
-
-	//go:embed sql/last_pricebook.sql
-	lastPriceBookSQL string
 )
 
 // A PriceBook holds the stored fields of a PriceBook object.
 type PriceBook struct {
+	pricing.Prices
+
 	Namespace  string
 	Name       string
 	UID        string
 	Generation int64
-	Currency   string
-	Tariff     pricing.ParsedRates
 }
 
 // A PriceBookRow identifies a stored PriceBook version. ID is always positive.
@@ -50,8 +37,8 @@ func (b PriceBook) hash() string {
 	var s strings.Builder
 	s.WriteString("currency=" + b.Currency)
 	for _, f := range pricing.Fields() {
-		if micros := b.Tariff.Micros(f); micros != nil {
-			fmt.Fprintf(&s, " %s=%d", f, *micros) // An unset rate must hash differently from zero.
+		if micros, set := b.Rates[f]; set {
+			fmt.Fprintf(&s, " %s=%d", f, micros) // An unset rate must hash differently from zero.
 		}
 	}
 	sum := sha256.Sum256([]byte(s.String()))
@@ -63,7 +50,7 @@ func (b PriceBook) hash() string {
 func StorePriceBook(ctx context.Context, db DB, clusterID string, b PriceBook, at time.Time) (PriceBookRow, error) {
 	row, err := b.store(ctx, db, clusterID, at)
 	if err == nil {
-		_, err = db.Exec(ctx, keepCurrentPriceBookSQL, pgx.StrictNamedArgs{
+		_, err = db.Exec(ctx, sqlFile("keep_current_pricebook"), pgx.StrictNamedArgs{
 			"cluster_id": clusterID, "uid": b.UID, "pricebook_id": row.ID, "since": at,
 		})
 	}
@@ -74,55 +61,36 @@ func StorePriceBook(ctx context.Context, db DB, clusterID string, b PriceBook, a
 }
 
 func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.Time) (PriceBookRow, error) {
-	key := pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": b.UID, "content_hash": b.hash()}
-	id, err := queryID(ctx, db, findPriceBookSQL, key)
-	if err == nil {
-		return PriceBookRow{ID: id, Currency: b.Currency}, nil
+	args := pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": b.UID, "content_hash": b.hash()}
+	id, err := One[int64](ctx, db, NewQuery("", sqlFile("find_pricebook"), args))
+	if errors.Is(err, pgx.ErrNoRows) {
+		args["namespace"], args["name"], args["generation"], args["currency"], args["first_seen_at"] = b.Namespace, b.Name, b.Generation, b.Currency, at
+		for _, f := range pricing.Fields() {
+			micros, set := b.Rates[f]
+			args[string(f)] = pgtype.Int8{Int64: int64(micros), Valid: set}
+		}
+		id, err = One[int64](ctx, db, NewQuery("", sqlFile("add_pricebook"), args))
 	}
-	if !errors.Is(err, pgx.ErrNoRows) {
-		return PriceBookRow{}, err
-	}
-
-	id, err = queryID(ctx, db, addPriceBookSQL, pgx.StrictNamedArgs{
-		"cluster_id": clusterID, "namespace": b.Namespace, "name": b.Name, "uid": b.UID, "generation": b.Generation,
-		"currency":                b.Currency,
-		"cpu_hour_micros":         b.Tariff.Micros(pricing.FieldCPUHour),
-		"spot_cpu_hour_micros":    b.Tariff.Micros(pricing.FieldSpotCPUHour),
-		"ram_gb_hour_micros":      b.Tariff.Micros(pricing.FieldRAMGbHour),
-		"spot_ram_gb_hour_micros": b.Tariff.Micros(pricing.FieldSpotRAMGbHour),
-		"pv_gb_hour_micros":       b.Tariff.Micros(pricing.FieldPVGbHour),
-		"gpu_hour_micros":         b.Tariff.Micros(pricing.FieldGPUHour),
-		"network_gib_micros":      b.Tariff.Micros(pricing.FieldNetworkGiB),
-		"content_hash":            b.hash(),
-		"first_seen_at":           at,
-	})
-	if err != nil {
-		return PriceBookRow{}, err
-	}
-	return PriceBookRow{ID: id, Currency: b.Currency}, nil
+	return PriceBookRow{ID: id, Currency: b.Currency}, err
 }
 
 // LastPriceBook returns the last valid version of a PriceBook, or false if none was
 // stored. It need not have the highest ID: reverted rates reuse their earlier row.
 func LastPriceBook(ctx context.Context, db DB, clusterID, uid string) (PriceBookRow, bool, error) {
-	rows, err := db.Query(ctx, lastPriceBookSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid})
-	if err != nil {
-		return PriceBookRow{}, false, fmt.Errorf("cannot read the last row of price book %q: %w", uid, err)
-	}
-	row, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[PriceBookRow])
+	row, err := One[PriceBookRow](ctx, db, NewQuery(fmt.Sprintf("read the last row of price book %q", uid), sqlFile("last_pricebook"),
+		pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid}))
 	if errors.Is(err, pgx.ErrNoRows) {
-		return PriceBookRow{}, false, nil
+		return row, false, nil
 	}
-	if err != nil {
-		return PriceBookRow{}, false, fmt.Errorf("cannot read the last row of price book %q: %w", uid, err)
-	}
-	return row, true, nil
+	return row, err == nil, err
 }
 
-func queryID(ctx context.Context, db DB, sql string, args pgx.StrictNamedArgs) (int64, error) {
-	rows, err := db.Query(ctx, sql, args)
-	if err != nil {
-		return 0, err
-	}
-	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[int64])
+// RecordedPriceBooks returns all of a cluster's PriceBook versions.
+func RecordedPriceBooks(ctx context.Context, db DB, clusterID string) (charge.PriceBooks, error) {
+	books := charge.PriceBooks{}
+	q := NewQuery("read the recorded price books", sqlFile("recorded_pricebooks"), pgx.StrictNamedArgs{"cluster_id": clusterID})
+	return books, Each(ctx, db, q, func(b *charge.PriceBook) error {
+		books[b.ID] = *b
+		return nil
+	})
 }

@@ -16,7 +16,7 @@ import (
 func TestStorePriceBook(t *testing.T) {
 	pool := pgtest.Database(t).Pool
 	book := func(currency string, tariff pricing.ParsedRates) postgres.PriceBook {
-		return postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Generation: 1, Currency: currency, Tariff: tariff}
+		return postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Generation: 1, Prices: pricing.Prices{Currency: currency, Rates: tariff}}
 	}
 
 	for _, step := range []struct {
@@ -54,14 +54,14 @@ func TestLastPriceBook(t *testing.T) {
 	}
 
 	for _, cpu := range []money.Micros{1, 2} {
-		b := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.ParsedRates{}}
-		b.Tariff[pricing.FieldCPUHour] = cpu
+		b := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Prices: pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{}}}
+		b.Rates[pricing.FieldCPUHour] = cpu
 		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, b, allocationHour); err != nil {
 			t.Fatal(err)
 		}
 	}
 	// Reverting the rates makes the first row current again.
-	first := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.ParsedRates{pricing.FieldCPUHour: 1}}
+	first := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Prices: pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: 1}}}
 	for range 2 {
 		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, first, allocationHour); err != nil {
 			t.Fatal(err)
@@ -71,7 +71,7 @@ func TestLastPriceBook(t *testing.T) {
 			t.Errorf("reverted rates: known = %t, %v; -want, +got:\n%s", known, err, diff)
 		}
 	}
-	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Currency: "EUR", Tariff: pricing.ParsedRates{pricing.FieldCPUHour: 2}}
+	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Prices: pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: 2}}}
 	if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, other, allocationHour); err != nil {
 		t.Fatal(err)
 	}

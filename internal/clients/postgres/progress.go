@@ -2,19 +2,9 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
-	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-)
-
-var (
-	//go:embed sql/record_charge_run.sql
-	recordChargeRunSQL string
-
-	//go:embed sql/charge_progress.sql
-	chargeProgressSQL string
 )
 
 // ChargeProgress is how far billing has advanced for one Subscription. A charge run is
@@ -32,21 +22,10 @@ type ChargeProgress struct {
 // RecordChargeRun records that a run may finalize the hours before hour. A
 // repeated or older hour writes nothing.
 func RecordChargeRun(ctx context.Context, db DB, clusterID string, hour, now time.Time) error {
-	if _, err := db.Exec(ctx, recordChargeRunSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "hour": hour, "now": now}); err != nil {
-		return fmt.Errorf("cannot record the hour of the charge run: %w", err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery("record the hour of the charge run", sqlFile("record_charge_run"), pgx.StrictNamedArgs{"cluster_id": clusterID, "hour": hour, "now": now}))
 }
 
 // ReadChargeProgress returns one entry for each object uid, in the same order.
 func ReadChargeProgress(ctx context.Context, db DB, clusterID string, uids []string) ([]ChargeProgress, error) {
-	rows, err := db.Query(ctx, chargeProgressSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the charge progress: %w", err)
-	}
-	progress, err := pgx.CollectRows(rows, pgx.RowToStructByName[ChargeProgress])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the charge progress: %w", err)
-	}
-	return progress, nil
+	return All[ChargeProgress](ctx, db, NewQuery("read the charge progress", sqlFile("charge_progress"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids}))
 }

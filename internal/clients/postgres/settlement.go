@@ -2,38 +2,11 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-)
-
-var (
-	//go:embed sql/unsettled_records.sql
-	unsettledRecordsSQL string
-
-	//go:embed sql/missing_records.sql
-	missingRecordsSQL string
-
-	//go:embed sql/mark_missing.sql
-	markMissingSQL string
-
-	//go:embed sql/unmark_missing.sql
-	unmarkMissingSQL string
-
-	//go:embed sql/mark_superseded.sql
-	markSupersededSQL string
-
-	//go:embed sql/mark_seen.sql
-	markSeenSQL string
-
-	//go:embed sql/deactivate_missing.sql
-	deactivateMissingSQL string
-
-	//go:embed sql/count_missing.sql
-	countMissingSQL string
 )
 
 // An UnsettledRecord is the database's record of a Subscription that was activated and
@@ -49,20 +22,17 @@ type UnsettledRecord struct {
 // UnsettledRecords returns the unsettled Subscriptions of a cluster by uid. It
 // does not read the records of released ones.
 func UnsettledRecords(ctx context.Context, db DB, clusterID string) (map[string]UnsettledRecord, error) {
-	rows, err := db.Query(ctx, unsettledRecordsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the unsettled subscriptions: %w", err)
+	type row struct {
+		UnsettledRecord
+
+		UID string
 	}
 	records := map[string]UnsettledRecord{}
-	var uid string
-	var record UnsettledRecord
-	if _, err := pgx.ForEachRow(rows, []any{&uid, &record.Missing, &record.Restores}, func() error {
-		records[uid] = record
+	q := NewQuery("read the unsettled subscriptions", sqlFile("unsettled_records"), pgx.StrictNamedArgs{"cluster_id": clusterID})
+	return records, Each(ctx, db, q, func(r *row) error {
+		records[r.UID] = r.UnsettledRecord
 		return nil
-	}); err != nil {
-		return nil, fmt.Errorf("cannot read the unsettled subscriptions: %w", err)
-	}
-	return records, nil
+	})
 }
 
 // A MissingRecord describes a Subscription whose object disappeared before its release.
@@ -103,31 +73,23 @@ func MissingRecords(ctx context.Context, db DB, clusterID string, uids []string)
 	if len(uids) == 0 {
 		return nil, nil
 	}
-	rows, err := db.Query(ctx, missingRecordsSQL, pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the missing subscriptions: %w", err)
-	}
-	records, err := pgx.CollectRows(rows, pgx.RowToStructByName[MissingRecord])
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the missing subscriptions: %w", err)
-	}
-	return records, nil
+	return All[MissingRecord](ctx, db, NewQuery("read the missing subscriptions", sqlFile("missing_records"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids}))
 }
 
 // MarkMissing records that Subscriptions have no object. It replaces an earlier mark.
 func MarkMissing(ctx context.Context, db DB, clusterID string, now time.Time, uids []string) error {
-	return markRecords(ctx, db, "missing", markMissingSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
+	return markRecords(ctx, db, "missing", sqlFile("mark_missing"), uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
 }
 
 // UnmarkMissing records that Subscriptions have an object again.
 func UnmarkMissing(ctx context.Context, db DB, clusterID string, uids []string) error {
-	return markRecords(ctx, db, "present", unmarkMissingSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID})
+	return markRecords(ctx, db, "present", sqlFile("unmark_missing"), uids, pgx.StrictNamedArgs{"cluster_id": clusterID})
 }
 
 // MarkSeen records that Subscriptions existed at the given time. It accepts the
 // uids of records and of restored objects.
 func MarkSeen(ctx context.Context, db DB, clusterID string, now time.Time, uids []string) error {
-	return markRecords(ctx, db, "seen", markSeenSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
+	return markRecords(ctx, db, "seen", sqlFile("mark_seen"), uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "now": now})
 }
 
 // MarkSuperseded records the successors of missing Subscriptions, by uid, and
@@ -137,7 +99,7 @@ func MarkSuperseded(ctx context.Context, db DB, clusterID string, successorOf ma
 	for uid, successor := range successorOf {
 		uids, successors = append(uids, uid), append(successors, successor)
 	}
-	return markRecords(ctx, db, "superseded", markSupersededSQL, uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "successors": successors})
+	return markRecords(ctx, db, "superseded", sqlFile("mark_superseded"), uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "successors": successors})
 }
 
 func markRecords(ctx context.Context, db DB, state, sql string, uids []string, args pgx.StrictNamedArgs) error {
@@ -145,10 +107,7 @@ func markRecords(ctx context.Context, db DB, state, sql string, uids []string, a
 		return nil
 	}
 	args["uids"] = uids
-	if _, err := db.Exec(ctx, sql, args); err != nil {
-		return fmt.Errorf("cannot mark %d subscriptions as %s: %w", len(uids), state, err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery(fmt.Sprintf("mark %d subscriptions as %s", len(uids), state), sql, args))
 }
 
 // DeactivateMissing deactivates each record at its LastSeenAt and returns the uids it
@@ -164,17 +123,13 @@ func DeactivateMissing(ctx context.Context, pool *pgxpool.Pool, clusterID string
 	}
 	var deactivated []string
 	// The INSERT needs a snapshot taken after the lock, whatever the server's default.
-	err := pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
+	err := pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) (err error) {
 		if err := LockRestores(ctx, tx, clusterID); err != nil {
 			return err
 		}
-		rows, err := tx.Query(ctx, deactivateMissingSQL, pgx.StrictNamedArgs{
+		deactivated, err = All[string](ctx, tx, NewQuery("", sqlFile("deactivate_missing"), pgx.StrictNamedArgs{
 			"cluster_id": clusterID, "now": now, "uids": uids, "times": times, "restores": restores,
-		})
-		if err != nil {
-			return err
-		}
-		deactivated, err = pgx.CollectRows(rows, pgx.RowTo[string])
+		}))
 		return err
 	})
 	if err != nil {
@@ -192,13 +147,5 @@ type MissingCounts struct {
 
 // CountMissing returns the counts of a cluster.
 func CountMissing(ctx context.Context, db DB, clusterID string) (MissingCounts, error) {
-	rows, err := db.Query(ctx, countMissingSQL, pgx.StrictNamedArgs{"cluster_id": clusterID})
-	if err != nil {
-		return MissingCounts{}, fmt.Errorf("cannot count the missing subscriptions: %w", err)
-	}
-	counts, err := pgx.CollectExactlyOneRow(rows, pgx.RowToStructByName[MissingCounts])
-	if err != nil {
-		return MissingCounts{}, fmt.Errorf("cannot count the missing subscriptions: %w", err)
-	}
-	return counts, nil
+	return One[MissingCounts](ctx, db, NewQuery("count the missing subscriptions", sqlFile("count_missing"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }

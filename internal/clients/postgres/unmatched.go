@@ -2,25 +2,10 @@ package postgres
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-)
-
-var (
-	//go:embed sql/drop_matched_sources.sql
-	dropMatchedSourcesSQL string
-
-	//go:embed sql/extend_source_windows.sql
-	extendSourceWindowsSQL string
-
-	//go:embed sql/record_matched_sources.sql
-	recordMatchedSourcesSQL string
-
-	//go:embed sql/unmatched_sources.sql
-	unmatchedSourcesSQL string
 )
 
 // UnmatchedSources are the entries of a Subscription's spec.usageSources that have never
@@ -46,46 +31,26 @@ func CheckSources(ctx context.Context, db DB, s Scope, end time.Time, hours int)
 	if !pending {
 		return nil, nil
 	}
-	rows, err := db.Query(ctx, unmatchedSourcesSQL, pgx.StrictNamedArgs{
+	return All[UnmatchedSources](ctx, db, NewQuery("list unmatched usage sources", sqlFile("unmatched_sources"), pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "end_hour": end, "hours": hours,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("cannot list unmatched usage sources: %w", err)
-	}
-	unmatched, err := pgx.CollectRows(rows, pgx.RowToStructByName[UnmatchedSources])
-	if err != nil {
-		return nil, fmt.Errorf("cannot list unmatched usage sources: %w", err)
-	}
-	return unmatched, nil
+	}))
 }
 
 // ExtendSourceWindows makes the next [CheckSources] on the connection search further
 // back: from firstHours[i] for the Subscription staged at indexes[i].
 func ExtendSourceWindows(ctx context.Context, db DB, indexes []int, firstHours []time.Time) error {
-	if _, err := db.Exec(ctx, extendSourceWindowsSQL, pgx.StrictNamedArgs{"indexes": indexes, "first_hours": firstHours}); err != nil {
-		return fmt.Errorf("cannot extend the search for usage sources: %w", err)
-	}
-	return nil
+	return exec(ctx, db, NewQuery("extend the search for usage sources", sqlFile("extend_source_windows"), pgx.StrictNamedArgs{"indexes": indexes, "first_hours": firstHours}))
 }
 
 // recordMatches searches backwards from end, first three hours and then a day at a
 // time. Most sources match in the last hours, so older usage is rarely read. It reports
 // whether any source is left unmatched.
 func (s Scope) recordMatches(ctx context.Context, db DB, end time.Time) (bool, error) {
-	unstage := func(sql string, args pgx.StrictNamedArgs) (*time.Time, error) {
-		rows, err := db.Query(ctx, sql, args)
-		if err != nil {
-			return nil, err
-		}
-		return pgx.CollectExactlyOneRow(rows, pgx.RowTo[*time.Time])
-	}
-	earliest, err := unstage(dropMatchedSourcesSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID})
-	for step := 3 * time.Hour; err == nil && earliest != nil && earliest.Before(end); step = 24 * time.Hour {
-		first := end.Add(-min(step, end.Sub(*earliest)))
-		earliest, err = unstage(usageMatchesSQL+recordMatchedSourcesSQL, pgx.StrictNamedArgs{
-			"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "first_hour": first, "end_hour": end,
-		})
+	earliest, err := One[time.Time](ctx, db, NewQuery("", sqlFile("drop_matched_sources"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID}))
+	for step := 3 * time.Hour; err == nil && !earliest.IsZero() && earliest.Before(end); step = 24 * time.Hour {
+		first := end.Add(-min(step, end.Sub(earliest)))
+		earliest, err = One[time.Time](ctx, db, NewQuery("", sqlFile("usage_matches")+sqlFile("record_matched_sources"), s.during(Hours{First: first, End: end})))
 		end = first
 	}
-	return earliest != nil, err
+	return !earliest.IsZero(), err
 }

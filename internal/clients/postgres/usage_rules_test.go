@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
@@ -77,7 +78,7 @@ func TestUsageNameMatching(t *testing.T) {
 				CPU: "1", RAM: "0", GPU: "0", PVByteHours: "0", Sent: "0", Received: "0",
 			}
 			sources[i] = reference.Source{Kind: tc.resourceType, Name: tc.name, Namespace: tc.id}
-			metered[i] = postgres.MeteredSubscription{VersionID: seedSources(t, db.Pool, sources[i:i+1]), ActiveFrom: chargeHour, FirstWindow: chargeHour, EndWindow: end}
+			metered[i] = postgres.MeteredSubscription{VersionID: seedSources(t, db.Pool, sources[i:i+1]), Active: tick.ActivePeriod{ActivatedAt: chargeHour}, FirstWindow: chargeHour, EndWindow: end}
 		}
 		seedAllocations(t, db.Pool, chargeHour, rows, nil)
 		recordRules(t, db.Pool, chargeHour, rows, collection.Rules{Matching: matching})

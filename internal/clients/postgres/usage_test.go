@@ -14,7 +14,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
@@ -265,7 +268,7 @@ func TestUsageMatchesReference(t *testing.T) {
 	want := usageTotals{}
 	for range 400 {
 		sub := reference.RandomSubscription(r, chargeHour, 3)
-		m := postgres.MeteredSubscription{ActiveFrom: sub.Activated, ActiveTo: sub.Deactivated, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
+		m := postgres.MeteredSubscription{Active: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, FirstWindow: chargeHour, EndWindow: chargeHour.Add(4 * time.Hour)}
 		if r.IntN(4) == 0 {
 			m.FirstWindow = chargeHour.Add(time.Hour) // The first hour is final already.
 		}
@@ -308,13 +311,16 @@ func TestUsageMatchesReference(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := usageKey{u.SubscriptionIndex, u.Hour, u.PricebookID}
+		p := usageKey{u.SubscriptionIndex, u.Hour, u.Meters[0].BookID}
 		if p.index < last.index || p.index == last.index && p.hour.Before(last.hour) {
 			t.Fatalf("%v follows %v, want results ordered by index and hour", p, last)
 		}
 		last = p
-		share := new(big.Rat).SetInt64(u.ShareSeconds)
-		got.at(p).add(u.CoreSeconds, u.GPUSeconds, u.ByteSeconds, new(big.Rat).Quo(u.PVByteHours, share), new(big.Rat).Quo(u.NetworkBytes, share))
+		sum := func(name meter.Name, perUnit int64) *big.Rat {
+			i := slices.IndexFunc(u.Meters, func(m charge.Usage) bool { return m.Meter == name })
+			return new(big.Rat).Mul(u.Meters[i].Quantity, big.NewRat(perUnit, 1))
+		}
+		got.at(p).add(sum("cpuHour", 3600), sum("gpuHour", 3600), sum("ramGbHour", 3600<<30), sum("pvGbHour", 1<<30), sum("networkGb", 1<<30))
 	}
 
 	for _, index := range []int{postgres.Claimed, postgres.Unclaimed} {

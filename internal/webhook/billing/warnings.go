@@ -55,7 +55,7 @@ func priceBookWarnings(before, after *v1alpha1.PriceBook) []warning.Warning {
 	book := objects.PriceBook(after)
 	found := warning.Rates(book)
 	if before.Status.Active {
-		return append(found, warning.PricesChanged(warning.PricesOf(objects.PriceBook(before)), warning.PricesOf(book))...)
+		return append(found, warning.PricesChanged(objects.PriceBook(before).Prices(), book.Prices())...)
 	}
 	return append(found, warning.ActiveMarker(v1alpha1.AnnotationActive, after.Annotations, after.Labels)...)
 }

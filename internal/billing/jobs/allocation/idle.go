@@ -83,7 +83,7 @@ func (r *run) fetchIdle(ctx context.Context, h time.Time) (idle.Costs, error) {
 	var costs idle.Costs
 	for a, err := range r.Source.Allocations(ctx, query) {
 		if err == nil && a.Idle != nil {
-			costs, err = idle.NewCosts(a.Idle.CPU, a.Idle.GPU, a.Idle.RAM)
+			costs, err = idle.NewCosts(a.Idle)
 		}
 		if err != nil {
 			return nil, err

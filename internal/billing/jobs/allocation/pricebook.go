@@ -64,13 +64,9 @@ func (j *Job) storePriceBook(ctx context.Context, db postgres.DB, object *v1alph
 		return postgres.LastPriceBook(ctx, db, j.Settings.ClusterID, string(object.UID))
 	}
 
-	tariff, _, err := pricing.Parse(*b.Rates)
-	if err != nil {
-		return postgres.PriceBookRow{}, false, fmt.Errorf("cannot read the rates of PriceBook %q: %w", b.Key, err)
-	}
 	row, err := postgres.StorePriceBook(ctx, db, j.Settings.ClusterID, postgres.PriceBook{
 		Namespace: object.Namespace, Name: object.Name, UID: string(object.UID), Generation: object.Generation,
-		Currency: object.Spec.Currency, Tariff: tariff,
+		Prices: b.Prices(),
 	}, at)
 	return row, err == nil, err
 }

@@ -101,7 +101,7 @@ func (w *batchWriter) write(ctx context.Context, b batch) error {
 		if err != nil || !b.closed {
 			return err
 		}
-		if err := w.storeTally(ctx, tx); err != nil {
+		if err := postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, w.totals.tally.hours); err != nil {
 			return err
 		}
 		return w.advanceWatermarks(ctx, tx, b, hasRows)
@@ -173,8 +173,7 @@ func (w *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.C
 				continue
 			}
 			for _, row := range rows {
-				c, err := s.toRecord(row)
-				if !yield(c, err) || err != nil {
+				if !yield(s.record(row), nil) {
 					return
 				}
 			}

@@ -124,8 +124,7 @@ func closingCharges(releasable []*subscriptionState, rows map[*subscriptionState
 	return func(yield func(postgres.Charge, error) bool) {
 		for _, s := range releasable {
 			for _, row := range rows[s] {
-				c, err := s.toRecord(row)
-				if !yield(c, err) || err != nil {
+				if !yield(s.record(row), nil) {
 					return
 				}
 			}

@@ -9,7 +9,6 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
-	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -39,11 +38,9 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 	if p.pinned.FinalBefore, err = l.allocationBoundary(ctx, runHour, snap); err != nil {
 		return p, err
 	}
-	priceBooks, err := postgres.RecordedPriceBooks(ctx, l.db.pool, l.db.clusterID)
-	if err != nil {
+	if p.priceBooks, err = postgres.RecordedPriceBooks(ctx, l.db.pool, l.db.clusterID); err != nil {
 		return p, err
 	}
-	p.priceBooks = objects.PriceBooks(priceBooks)
 	if p.uncounted, err = l.uncountedHours(ctx, p.pinned.FinalBefore); err != nil {
 		return p, err
 	}

@@ -108,7 +108,7 @@ func TestRerateChargedMonth(t *testing.T) {
 		result, err := statements.Rerate(t.Context(), store, statements.RerateRequest{
 			Booking: statements.Booking{ID: step.id, Reason: "Wrong rate", Now: at("2027-02-03T00:00:00Z")},
 			Month:   billingtest.Period("2027-01"), MaxAmount: s.settings.MaxAmount,
-			Prices: whatif.Prices{PriceBook: &whatif.PriceBook{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: step.rate}}},
+			Prices: whatif.Prices{PriceBook: &pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: step.rate}}},
 		})
 		s.must(err)
 		got := []string{fmt.Sprint(result.Created)}

@@ -162,7 +162,7 @@ func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collector
 		err = s.sums.err
 	default:
 		message += s.sums.currency.String()
-		buckets, err = s.bill.FromRecorded(p.pinned, s.sums.recorded())
+		buckets, err = s.bill.FromRecorded(p.pinned, s.sums.totals)
 	}
 	if err != nil {
 		s.parkOrFail(err)

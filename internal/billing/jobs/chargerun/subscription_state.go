@@ -3,7 +3,6 @@ package chargerun
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -224,35 +222,7 @@ func equalPeriods(a, b tick.ActivePeriod) bool {
 	return a.ActivatedAt.Equal(b.ActivatedAt) && a.DeactivatedAt.Equal(b.DeactivatedAt)
 }
 
-// toRecord converts a computed row to its database form.
-func (s *subscriptionState) toRecord(row charge.Row) (postgres.Charge, error) {
-	c := postgres.Charge{
-		SubscriptionUID:       s.uid,
-		WindowStart:           row.Window,
-		Source:                string(row.Source),
-		AmountMicros:          int64(row.Amount),
-		QuantityCoefficient:   charge.DecimalQuantity(row.Quantity),
-		QuantityDigits:        charge.QuantityDigits,
-		Currency:              row.Currency,
-		Finalized:             row.Finalized,
-		OfferingVersionID:     s.offeringVersionID,
-		SubscriptionVersionID: s.versionID,
-		PricebookID:           row.BookID,
-	}
-	if row.Source == pricing.MeterSubscription {
-		c.QuantityCoefficient, c.QuantityDigits = row.Quantity.Num(), 0 // The number of fee periods is an integer.
-	}
-	if row.UnitPrice != nil {
-		price := int64(*row.UnitPrice)
-		c.UnitPriceMicros = &price
-	}
-	if row.Details.IsZero() {
-		return c, nil
-	}
-	details, err := json.Marshal(row.Details)
-	if err != nil {
-		return postgres.Charge{}, fmt.Errorf("cannot encode the details of a charge: %w", err)
-	}
-	c.Details = details
-	return c, nil
+// record adds the Subscription and its versions to a computed row.
+func (s *subscriptionState) record(row charge.Row) postgres.Charge {
+	return postgres.Charge{Row: row, UID: s.uid, SubscriptionVersionID: s.versionID, OfferingVersionID: s.offeringVersionID}
 }

@@ -4,31 +4,18 @@ import (
 	"context"
 	"fmt"
 	"math/big"
-	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
-// sums are the stored totals of one Subscription, by source (the fee and five meters, as
-// in charge.Sources) and by hour, day and month (as in charge.Granularities).
+// sums are the stored totals of one Subscription.
 type sums struct {
-	amounts  [6][3]money.Micros
+	totals   []charge.Total
 	currency currency
 	err      error // Set if any total is invalid; then none is published.
-}
-
-func (s *sums) recorded() charge.Recorded {
-	recorded := charge.Recorded{}
-	for g, granularity := range charge.Granularities() {
-		recorded[granularity] = map[pricing.Meter]money.Micros{}
-		for m, meter := range charge.Sources() {
-			recorded[granularity][meter] = s.amounts[m][g]
-		}
-	}
-	return recorded
 }
 
 // A currency summarizes the currencies of a month's rows. The code is empty if no
@@ -99,18 +86,19 @@ func (s *subscriptionState) addSummary(row postgres.Summary) {
 	if s.sums == nil {
 		s.sums = &sums{}
 	}
-	source := slices.Index(charge.Sources(), pricing.Meter(row.Source))
-	if source < 0 {
+	if !meter.Known(row.Source) {
 		s.sums.err = fmt.Errorf("cannot sum charges: unknown source %q", row.Source)
 		return
 	}
+	var amounts [3]money.Micros
 	for g, sum := range []*big.Int{row.Hour, row.Day, row.Month} {
 		amount, err := money.FromInt(sum)
 		if err != nil {
 			s.sums.err = fmt.Errorf("cannot compute the %s total for %s: %w", charge.Granularities()[g], row.Source, err)
 			return
 		}
-		s.sums.amounts[source][g] = amount
+		amounts[g] = amount
 	}
+	s.sums.totals = append(s.sums.totals, charge.Total{Source: row.Source, Hour: amounts[0], Day: amounts[1], Month: amounts[2]})
 	s.sums.currency = s.sums.currency.with(row.FirstCurrency, row.LastCurrency, row.SomeWithoutCurrency)
 }

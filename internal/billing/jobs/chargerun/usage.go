@@ -29,11 +29,10 @@ func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscripti
 		for _, s := range w.metered {
 			u := postgres.MeteredSubscription{
 				VersionID:   s.versionID,
-				ActiveFrom:  s.period.ActivatedAt,
-				ActiveTo:    s.period.DeactivatedAt,
+				Active:      s.period,
 				FirstWindow: s.windows.First,
 				EndWindow:   s.windows.End,
-				Bases:       s.bill.Bases(),
+				Meters:      s.bill.Meters(),
 			}
 			if s.windows.Current {
 				u.EndWindow = w.plan.pinned.Hour.Add(hour.Length)

@@ -1,15 +1,16 @@
 package chargerun
 
 import (
-	"context"
 	"fmt"
+	"maps"
 	"math/big"
+	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
 
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A usageTally sums the cluster's usage in newly finalized hours, and the parts that are
@@ -30,22 +31,6 @@ func (w *batchWriter) countUsage(window time.Time, u charge.Usage, claimed bool)
 	w.totals.tally.hours[window].Add(u, claimed, w.plan.priceBooks)
 }
 
-// storeTally writes the current batch's tally in the transaction of its charges.
-func (w *batchWriter) storeTally(ctx context.Context, tx postgres.DB) error {
-	var claims []postgres.UsageClaim
-	for window, counted := range w.totals.tally.hours {
-		for meter, c := range counted {
-			claims = append(claims, postgres.UsageClaim{
-				Hour: window, Meter: string(meter), Measured: c.Measured, Unclaimed: c.Unclaimed, Unrated: c.Unrated,
-			})
-		}
-	}
-	if len(claims) == 0 {
-		return nil
-	}
-	return postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, claims)
-}
-
 // commitBatch adds the current batch to the totals.
 func (t *usageTally) commitBatch() {
 	for _, counted := range t.hours {
@@ -61,8 +46,8 @@ func (t *usageTally) logTotals(log logr.Logger) {
 		return
 	}
 	fields := []any{"hours", t.count}
-	for _, m := range charge.Sources() {
-		if c := t.sum[m]; c != nil && c.Measured.Sign() > 0 {
+	for _, m := range slices.SortedFunc(maps.Keys(t.sum), meter.Compare) {
+		if c := t.sum[m]; c.Measured.Sign() > 0 {
 			fields = append(fields, string(m), fmt.Sprintf("%s measured, %s unclaimed, %s without a rate",
 				c.Measured.FloatString(5), formatPercent(c.Unclaimed, c.Measured), formatPercent(c.Unrated, c.Measured)))
 		}

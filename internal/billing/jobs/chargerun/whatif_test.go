@@ -17,6 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
@@ -94,9 +95,9 @@ func TestWhatIfPredictsChargeRun(t *testing.T) {
 			actual, offerings := chargeRandomCluster(t, tc.termsSeed, tc.book)
 			prices := whatif.Prices{Offerings: offerings}
 			if tc.book != nil {
-				prices.PriceBook = &whatif.PriceBook{Currency: "EUR", Rates: pricing.ParsedRates{}}
-				for meter, rate := range tc.book.Rates {
-					field, _ := pricing.Meter(meter).Field()
+				prices.PriceBook = &pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{}}
+				for name, rate := range tc.book.Rates {
+					field, _ := pricing.FieldOf(meter.Name(name))
 					prices.PriceBook.Rates[field] = money.Micros(rate)
 				}
 			}

@@ -2,7 +2,6 @@
 INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, cpu_hour_micros, spot_cpu_hour_micros,
                         ram_gb_hour_micros, spot_ram_gb_hour_micros, pv_gb_hour_micros, gpu_hour_micros,
                         network_gib_micros, content_hash, first_seen_at)
-VALUES (@cluster_id, @namespace, @name, @uid, @generation, @currency, @cpu_hour_micros, @spot_cpu_hour_micros,
-        @ram_gb_hour_micros, @spot_ram_gb_hour_micros, @pv_gb_hour_micros, @gpu_hour_micros,
-        @network_gib_micros, @content_hash, @first_seen_at)
+VALUES (@cluster_id, @namespace, @name, @uid, @generation, @currency, @cpuHour, @spotCPUHour, @ramGbHour, @spotRAMGbHour,
+        @pvGbHour, @gpuHour, @networkGiB, @content_hash, @first_seen_at)
 RETURNING id;

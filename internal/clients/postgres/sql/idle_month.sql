@@ -8,8 +8,8 @@ WITH measured AS (
 ), totals AS (
     SELECT meter, sum(quantity) AS quantity FROM measured GROUP BY meter
 )
-SELECT meter, coalesce(i.currency, ''), coalesce(sum(i.amount_micros), 0)::bigint, totals.quantity,
-       array_agg(m.hour ORDER BY m.hour) FILTER (WHERE i.currency IS NULL)
+SELECT meter, coalesce(i.currency, '') AS currency, coalesce(sum(i.amount_micros), 0)::bigint AS idle, totals.quantity AS measured,
+       array_agg(m.hour ORDER BY m.hour) FILTER (WHERE i.currency IS NULL) AS missing
   FROM measured AS m
   JOIN totals USING (meter)
   LEFT JOIN (SELECT hour, meter, currency, amount_micros FROM idle_hours WHERE cluster_id = @cluster_id) AS i USING (hour, meter)

@@ -1,5 +1,7 @@
 -- The idle shares that the close of a month booked for one Subscription, with their inputs.
-SELECT a.meter, a.currency, a.amount_micros, own.quantity, p.idle_micros, p.measured, p.billed
+SELECT a.meter, a.currency, a.amount_micros AS amount, a.subscription_uid::text AS uid, own.quantity AS units, true AS sharing,
+       a.meter AS "pool.meter", a.currency AS "pool.currency", p.idle_micros AS "pool.idle", p.measured AS "pool.measured",
+       p.billed AS "pool.billed"
   FROM adjustments AS a
   JOIN idle_pools AS p USING (cluster_id, period, meter, currency)
   JOIN billing_cutoffs AS b USING (cluster_id, period, subscription_uid)

@@ -1,5 +1,5 @@
-SELECT id, currency::text AS currency, cpu_hour_micros, gpu_hour_micros, ram_gb_hour_micros, pv_gb_hour_micros,
-       network_gib_micros
+SELECT id, currency::text AS currency,
+       jsonb_strip_nulls(jsonb_build_object('cpuHour', cpu_hour_micros, 'gpuHour', gpu_hour_micros, 'ramGbHour', ram_gb_hour_micros,
+                                            'pvGbHour', pv_gb_hour_micros, 'networkGb', network_gib_micros)) AS rates
   FROM pricebooks
- WHERE cluster_id = @cluster_id
- ORDER BY id;
+ WHERE cluster_id = @cluster_id;

@@ -1,6 +1,9 @@
--- Continues usage_matches.sql: sums exactly what each Subscription's sources consumed per hour and PriceBook. CPU,
--- volumes and network are still to be divided by share_seconds. The basis is applied to each row before summing; it must
--- agree with charge.Bill.Line. greatest ignores NULL, so a missing request falls back to the usage for Max too.
+-- Continues usage_matches.sql: sums exactly what each Subscription's sources consumed per hour and PriceBook, in one
+-- column per meter. Averages are multiplied by seconds. Division would round, so each sum is still to be divided by
+-- share_seconds: if 600 of a row's 3600 seconds are billable, it is multiplied by 600 and share_seconds is 3600.
+--
+-- The basis is applied to each row before summing; it must agree with charge.Accumulator.Add. greatest ignores NULL, so
+-- a missing request falls back to the usage for Max too.
 --
 -- For hours not counted yet it also sums all claimed (-1) and unclaimed (-2) rows, always by usage. OpenCost's
 -- reserved namespaces count only if they are claimed.
@@ -8,7 +11,7 @@
     -- A row counts once, however many sources of a Subscription select it.
     SELECT DISTINCT subscription, row FROM matches
 ), billable AS (
-    SELECT l.subscription, l.cpu_basis, l.gpu_basis, l.ram_basis,
+    SELECT l.subscription, l."cpuHour_basis" AS cpu_basis, l."gpuHour_basis" AS gpu_basis, l."ramGbHour_basis" AS ram_basis,
            m.*,
            m.ended - m.began AS whole,
            least(m.ended, l.active_to) - greatest(m.began, l.active_from) AS span
@@ -26,15 +29,15 @@
        AND m.ended > m.began
        AND (c.row IS NOT NULL OR NOT m.pseudo)
 )
-SELECT subscription,
+SELECT subscription AS subscription_index,
        hour,
-       pricebook_id,
+       pricebook_id AS book_id,
        1::bigint AS share_seconds,
-       sum(cpu_core_usage_avg * CASE WHEN cpu_over_window THEN 3600 ELSE span END) AS core_seconds,
-       sum(gpu_usage_avg * span)       AS gpu_seconds,
-       sum(ram_bytes_usage_avg * span) AS byte_seconds,
-       sum(pv_byte_hours)              AS pv_byte_hours,
-       sum(network_bytes)              AS network_bytes
+       sum(cpu_core_usage_avg * CASE WHEN cpu_over_window THEN 3600 ELSE span END) AS "cpuHour",
+       sum(gpu_usage_avg * span)       AS "gpuHour",
+       sum(ram_bytes_usage_avg * span) AS "ramGbHour",
+       sum(pv_byte_hours)              AS "pvGbHour",
+       sum(network_bytes)              AS "networkGb"
   FROM counted
  GROUP BY subscription, hour, pricebook_id
  UNION ALL
@@ -44,15 +47,15 @@ SELECT subscription,
        CASE WHEN span = whole THEN 1 ELSE whole END AS share_seconds,
        sum(CASE cpu_basis WHEN 'Request' THEN coalesce(cpu.requested, cpu.used)
                           WHEN 'Max' THEN greatest(cpu.requested, cpu.used)
-                          ELSE cpu.used END) AS core_seconds,
+                          ELSE cpu.used END) AS "cpuHour",
        sum(CASE gpu_basis WHEN 'Request' THEN gpu_count
                           WHEN 'Max' THEN greatest(gpu_count, gpu_usage_avg)
-                          ELSE gpu_usage_avg END * span) AS gpu_seconds,
+                          ELSE gpu_usage_avg END * (whole * weight)) AS "gpuHour",
        sum(CASE ram_basis WHEN 'Request' THEN coalesce(ram_bytes_request_avg, ram_bytes_usage_avg)
                           WHEN 'Max' THEN greatest(ram_bytes_request_avg, ram_bytes_usage_avg)
-                          ELSE ram_bytes_usage_avg END * span) AS byte_seconds,
-       sum(pv_byte_hours * weight) AS pv_byte_hours,
-       sum(network_bytes * weight) AS network_bytes
+                          ELSE ram_bytes_usage_avg END * (whole * weight)) AS "ramGbHour",
+       sum(pv_byte_hours * weight) AS "pvGbHour",
+       sum(network_bytes * weight) AS "networkGb"
   FROM billable
  CROSS JOIN LATERAL (SELECT CASE WHEN span = whole THEN 1 ELSE span END) AS part (weight)
  -- A request is averaged over the row's own interval, even if the usage is averaged over the hour.
@@ -60,4 +63,4 @@ SELECT subscription,
                             cpu_core_request_avg * (whole * weight)) AS cpu (used, requested)
  WHERE span > 0 -- Skip rows that are outside the active period or have no duration.
  GROUP BY subscription, hour, pricebook_id, share_seconds
- ORDER BY subscription, hour, pricebook_id, share_seconds
+ ORDER BY subscription_index, hour, book_id, share_seconds

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
@@ -70,7 +71,7 @@ type snapshot struct {
 	lag      *time.Duration // Nil if unknown.
 	overdue  int
 	totals   postgres.LedgerTotals
-	claims   []postgres.UsageClaim // For the last hour that a charge run counted.
+	claims   charge.Claims // For the last hour that a charge run counted.
 
 	missingIdle int64
 }
@@ -194,10 +195,10 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.latest.totals.LateChanges))
 	w.latest.collectDoubts(out)
 	collectMissing(out, w.latest.missing)
-	for _, c := range w.latest.claims {
+	for m, c := range w.latest.claims {
 		if c.Measured.Sign() > 0 { // The ratio is undefined without usage.
-			out <- ratio(unclaimed, c.Meter, c.Unclaimed, c.Measured)
-			out <- ratio(unrated, c.Meter, c.Unrated, c.Measured)
+			out <- ratio(unclaimed, string(m), c.Unclaimed, c.Measured)
+			out <- ratio(unrated, string(m), c.Unrated, c.Measured)
 		}
 	}
 }

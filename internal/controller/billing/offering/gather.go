@@ -9,6 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -30,7 +31,7 @@ func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) off
 func published(p *v1alpha1.ResolvedPricing) []pricing.UnitPrice {
 	units := make([]pricing.UnitPrice, 0, len(p.Meters))
 	for _, m := range p.Meters {
-		units = append(units, pricing.UnitPrice{Meter: pricing.Meter(m.Name), Micros: money.Micros(m.UnitPriceMicros)})
+		units = append(units, pricing.UnitPrice{Meter: meter.Name(m.Name), Micros: money.Micros(m.UnitPriceMicros)})
 	}
 	return units
 }

@@ -29,7 +29,7 @@ func (t *priceTracker) observe(b *v1alpha1.PriceBook) {
 	if observed == nil {
 		observed = &v1alpha1.ObservedPrices{}
 	}
-	now := warning.PricesOf(objects.PriceBook(b))
+	now := objects.PriceBook(b).Prices()
 	observed.Currency = now.Currency
 	if now.Rates != nil {
 		observed.RateMicros = make(map[string]int64, len(now.Rates))
@@ -53,8 +53,8 @@ func (t *priceTracker) commit(b *v1alpha1.PriceBook) []warning.Warning {
 	return warning.PricesChanged(pricesOf(previous), pricesOf(b.Status.ObservedPrices))
 }
 
-func pricesOf(o *v1alpha1.ObservedPrices) warning.Prices {
-	p := warning.Prices{Currency: o.Currency, Rates: pricing.ParsedRates{}}
+func pricesOf(o *v1alpha1.ObservedPrices) pricing.Prices {
+	p := pricing.Prices{Currency: o.Currency, Rates: pricing.ParsedRates{}}
 	for field, rate := range o.RateMicros {
 		p.Rates[pricing.Field(field)] = money.Micros(rate)
 	}

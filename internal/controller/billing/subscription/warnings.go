@@ -15,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/warnings"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
@@ -141,7 +141,7 @@ func (c *specChecker) usageMeters(ctx context.Context, r v1alpha1.ObjectReferenc
 	}
 	var names []string
 	for _, m := range o.Spec.Pricing.ResourcePricing {
-		if pricing.Meter(m.Name) != pricing.MeterSubscription {
+		if meter.Name(m.Name) != meter.Subscription {
 			names = append(names, string(m.Name))
 		}
 	}

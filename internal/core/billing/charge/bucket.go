@@ -2,11 +2,12 @@ package charge
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 // A Granularity is the length of a [Bucket], one entry of a Subscription's
@@ -46,9 +47,22 @@ func (b Bill) EndedBy(start time.Time) bool {
 	return ended && !start.Before(end)
 }
 
-// Recorded holds the sums of a Subscription's stored charges by granularity and
-// source (the fee or a usage meter).
-type Recorded map[Granularity]map[pricing.Meter]money.Micros
+// A Total holds the sums of a Subscription's stored charges for one source.
+type Total struct {
+	Source           meter.Name
+	Hour, Day, Month money.Micros
+}
+
+func (t Total) in(g Granularity) money.Micros {
+	switch g {
+	case Day:
+		return t.Day
+	case Month:
+		return t.Month
+	case Hour:
+	}
+	return t.Hour
+}
 
 // A Bucket is the total of a Subscription's charges over an hour, day or month.
 type Bucket struct {
@@ -60,26 +74,29 @@ type Bucket struct {
 
 // A Share is one source's part of a bucket. Only the fee is projected.
 type Share struct {
-	Source             pricing.Meter
+	Source             meter.Name
 	Current, Projected money.Micros
 }
 
 // FromRecorded returns the hour, day and month buckets of a run, taking the
 // current amounts from stored charges.
-func (b Bill) FromRecorded(run Run, recorded Recorded) ([]Bucket, error) {
-	return b.buckets(run, func(g Granularity, source pricing.Meter) (money.Micros, error) {
-		return recorded[g][source], nil
-	})
+func (b Bill) FromRecorded(run Run, recorded []Total) ([]Bucket, error) {
+	totals := append(make([]Total, 0, len(recorded)+1), recorded...)
+	if !slices.ContainsFunc(totals, func(t Total) bool { return t.Source == meter.Subscription }) {
+		totals = append(totals, Total{Source: meter.Subscription}) // The fee is projected even without a row.
+	}
+	slices.SortFunc(totals, func(x, y Total) int { return meter.Compare(x.Source, y.Source) })
+	return b.buckets(run, totals, func(t Total, g Granularity) (money.Micros, error) { return t.in(g), nil })
 }
 
 // FromCalculator returns the buckets of a run without reading stored charges. The
 // current amounts contain the fee up to the pinned hour and no usage.
 func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
-	return b.buckets(run, func(g Granularity, source pricing.Meter) (money.Micros, error) {
-		start, end := g.Span(run.Hour)
-		if source != pricing.MeterSubscription || b.fee == nil {
+	return b.buckets(run, []Total{{Source: meter.Subscription}}, func(_ Total, g Granularity) (money.Micros, error) {
+		if b.fee == nil {
 			return 0, nil
 		}
+		start, end := g.Span(run.Hour)
 		if run.Hour.Before(end) {
 			end = run.Hour
 		}
@@ -88,12 +105,12 @@ func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
 }
 
 // A currentFunc returns the amount charged so far for one source of a bucket.
-type currentFunc func(Granularity, pricing.Meter) (money.Micros, error)
+type currentFunc func(Total, Granularity) (money.Micros, error)
 
-func (b Bill) buckets(run Run, current currentFunc) ([]Bucket, error) {
+func (b Bill) buckets(run Run, totals []Total, current currentFunc) ([]Bucket, error) {
 	var buckets []Bucket
 	for _, g := range Granularities() {
-		bucket, err := b.bucket(g, run, current)
+		bucket, err := b.bucket(g, run, totals, current)
 		if err != nil {
 			return nil, fmt.Errorf("cannot sum up the %s from %s: %w", g, bucket.Start.Format(time.RFC3339), err)
 		}
@@ -102,18 +119,18 @@ func (b Bill) buckets(run Run, current currentFunc) ([]Bucket, error) {
 	return buckets, nil
 }
 
-func (b Bill) bucket(g Granularity, run Run, current currentFunc) (Bucket, error) {
+func (b Bill) bucket(g Granularity, run Run, totals []Total, current currentFunc) (Bucket, error) {
 	bucket := Bucket{Granularity: g}
 	bucket.Start, bucket.End = g.Span(run.Hour)
 
 	var amounts []money.Micros
-	for _, source := range Sources() {
-		share := Share{Source: source}
+	for _, total := range totals {
+		share := Share{Source: total.Source}
 		var err error
-		if share.Current, err = current(g, source); err != nil {
+		if share.Current, err = current(total, g); err != nil {
 			return bucket, err
 		}
-		if source == pricing.MeterSubscription && b.fee != nil {
+		if total.Source == meter.Subscription && b.fee != nil {
 			if share.Projected, err = b.fee.Amount(bucket.Start, bucket.End); err != nil {
 				return bucket, err
 			}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -23,24 +23,23 @@ func totals(buckets []Bucket) map[Granularity]bucketTotals {
 }
 
 // recordedFee sums the fee rows that the database would hold after run r.
-func recordedFee(t *testing.T, bill Bill, r Run) Recorded {
+func recordedFee(t *testing.T, bill Bill, r Run) []Total {
 	t.Helper()
-	recorded := Recorded{}
+	sums := map[Granularity]money.Micros{}
 	for _, g := range Granularities() {
 		start, end := g.Span(r.Hour)
-		recorded[g] = map[pricing.Meter]money.Micros{}
 		bill.Windows(r, time.Time{}).Within(start, end).Each(func(window time.Time) bool {
 			rows, err := bill.ClosedRows(r, window, nil, nil, "")
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, row := range rows {
-				recorded[g][row.Source] += row.Amount
+				sums[g] += row.Amount
 			}
 			return true
 		})
 	}
-	return recorded
+	return []Total{{Source: meter.Subscription, Hour: sums[Hour], Day: sums[Day], Month: sums[Month]}}
 }
 
 // TestFeeBuckets checks that FromRecorded and FromCalculator both return the
@@ -114,23 +113,24 @@ func TestFeeBuckets(t *testing.T) {
 // April. The projection covers 15 hours of the day and 711 of the month.
 func TestBuckets(t *testing.T) {
 	bill := NewBill(both, since("2026-04-01T09:00:00Z"), true)
-	recorded := Recorded{
-		Hour:  {pricing.MeterNetworkGb: 5, pricing.MeterSubscription: 0},
-		Day:   {pricing.MeterNetworkGb: 7, pricing.MeterCPUHour: 900000000, pricing.MeterSubscription: 160000000},
-		Month: {pricing.MeterRAMGbHour: 0, pricing.MeterCPUHour: 900000000, pricing.MeterSubscription: 160000000},
+	recorded := []Total{
+		{Source: meter.NetworkGb, Hour: 5, Day: 7},
+		{Source: meter.RAMGbHour},
+		{Source: meter.CPUHour, Day: 900000000, Month: 900000000},
+		{Source: meter.Subscription, Day: 160000000, Month: 160000000},
 	}
 	want := []Bucket{
 		{
 			Granularity: Hour, Start: at("2026-04-01T13:00:00Z"), End: at("2026-04-01T14:00:00Z"), Current: 5, Projected: 40000000,
-			Breakdown: []Share{{pricing.MeterSubscription, 0, 40000000}, {pricing.MeterNetworkGb, 5, 0}},
+			Breakdown: []Share{{meter.Subscription, 0, 40000000}, {meter.NetworkGb, 5, 0}},
 		},
 		{
 			Granularity: Day, Start: at("2026-04-01T00:00:00Z"), End: at("2026-04-02T00:00:00Z"), Current: 1060000007, Projected: 600000000,
-			Breakdown: []Share{{pricing.MeterSubscription, 160000000, 600000000}, {pricing.MeterCPUHour, 900000000, 0}, {pricing.MeterNetworkGb, 7, 0}},
+			Breakdown: []Share{{meter.Subscription, 160000000, 600000000}, {meter.CPUHour, 900000000, 0}, {meter.NetworkGb, 7, 0}},
 		},
 		{
 			Granularity: Month, Start: at("2026-04-01T00:00:00Z"), End: at("2026-05-01T00:00:00Z"), Current: 1060000000, Projected: 28440000000,
-			Breakdown: []Share{{pricing.MeterSubscription, 160000000, 28440000000}, {pricing.MeterCPUHour, 900000000, 0}},
+			Breakdown: []Share{{meter.Subscription, 160000000, 28440000000}, {meter.CPUHour, 900000000, 0}},
 		},
 	}
 	got, err := bill.FromRecorded(run("2026-04-01T13:00:00Z"), recorded)
@@ -148,7 +148,7 @@ func TestBucketOverflow(t *testing.T) {
 		t.Errorf("FromRecorded(overflowing projection): want %v, got %v", money.ErrOverflow, err)
 	}
 	bill = NewBill(usage, since("2026-04-01T09:00:00Z"), true)
-	recorded := Recorded{Day: {pricing.MeterCPUHour: money.Max, pricing.MeterGPUHour: 1}}
+	recorded := []Total{{Source: meter.CPUHour, Day: money.Max}, {Source: meter.GPUHour, Day: 1}}
 	if _, err := bill.FromRecorded(run("2026-04-01T10:00:00Z"), recorded); !errors.Is(err, money.ErrOverflow) {
 		t.Errorf("FromRecorded(overflowing sum): want %v, got %v", money.ErrOverflow, err)
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -61,32 +61,29 @@ func rat(text string) *big.Rat {
 
 // used returns the usage of an allocation that lasts rowSeconds and is billable
 // for spanSeconds.
-func used(book int64, spanSeconds, rowSeconds int64, quantities map[pricing.Meter]string) Usage {
-	get := func(m pricing.Meter) *big.Rat {
-		if text, ok := quantities[m]; ok {
-			return new(big.Rat).Mul(rat(text), new(big.Rat).SetInt64(spanSeconds))
+func used(book int64, spanSeconds, rowSeconds int64, values map[meter.Name]string) []Usage {
+	divisors := map[meter.Name]int64{
+		meter.CPUHour: 3600, meter.GPUHour: 3600, meter.RAMGbHour: 3600 << 30, meter.PVGbHour: rowSeconds << 30, meter.NetworkGb: rowSeconds << 30,
+	}
+	var all []Usage
+	for m, divisor := range divisors {
+		quantity := new(big.Rat)
+		if text, ok := values[m]; ok {
+			quantity.Mul(rat(text), big.NewRat(spanSeconds, divisor))
 		}
-		return new(big.Rat)
+		all = append(all, Usage{Meter: m, BookID: book, Quantity: quantity})
 	}
-	return Usage{
-		BookID:       book,
-		ShareSeconds: rowSeconds,
-		CoreSeconds:  get(pricing.MeterCPUHour),
-		GPUSeconds:   get(pricing.MeterGPUHour),
-		ByteSeconds:  get(pricing.MeterRAMGbHour),
-		PVByteHours:  get(pricing.MeterPVGbHour),
-		NetworkBytes: get(pricing.MeterNetworkGb),
-	}
+	return all
 }
 
 func TestNewTerms(t *testing.T) {
-	if _, err := NewTerms(nil, []Meter{{Name: pricing.MeterCPUHour}, {Name: pricing.MeterCPUHour}}); err == nil {
+	if _, err := NewTerms(nil, []Meter{{Name: meter.CPUHour}, {Name: meter.CPUHour}}); err == nil {
 		t.Error("NewTerms(duplicate meter) = nil, want an error")
 	}
 	if _, err := NewTerms(nil, []Meter{{Name: "egressGb"}}); err == nil {
 		t.Error("NewTerms(unknown meter) = nil, want an error")
 	}
-	terms, err := NewTerms(nil, []Meter{{Name: pricing.MeterSubscription}})
+	terms, err := NewTerms(nil, []Meter{{Name: meter.Subscription}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,14 +3,14 @@ package charge
 import (
 	"math/big"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // Claims track, per meter, how much measured usage is attributed to a
 // Subscription, so that unbilled usage can be reported. An allocation (one
 // workload's usage in one hour) is claimed if any Subscription is billed for any
 // part of it, regardless of which meters its Offering declares.
-type Claims map[pricing.Meter]*Claim
+type Claims map[meter.Name]*Claim
 
 // A Claim holds the quantities of one meter, in that meter's units. Usage that is
 // neither unclaimed nor unrated is billable.
@@ -22,21 +22,13 @@ type Claim struct {
 
 // Add counts u as either entirely claimed or entirely unclaimed.
 func (c Claims) Add(u Usage, claimed bool, books PriceBooks) {
-	for _, m := range Sources() {
-		field, metered := m.Field()
-		if !metered {
-			continue
-		}
-		claim := c.forMeter(m)
-		quantity := u.quantity(m)
-		claim.Measured.Add(claim.Measured, quantity)
-		_, rated := books[u.BookID].Rates[field]
-		switch {
-		case !claimed:
-			claim.Unclaimed.Add(claim.Unclaimed, quantity)
-		case !rated:
-			claim.Unrated.Add(claim.Unrated, quantity)
-		}
+	claim := c.forMeter(u.Meter)
+	claim.Measured.Add(claim.Measured, u.Quantity)
+	switch {
+	case !claimed:
+		claim.Unclaimed.Add(claim.Unclaimed, u.Quantity)
+	case !books.rated(u):
+		claim.Unrated.Add(claim.Unrated, u.Quantity)
 	}
 }
 
@@ -50,7 +42,7 @@ func (c Claims) Merge(other Claims) {
 	}
 }
 
-func (c Claims) forMeter(m pricing.Meter) *Claim {
+func (c Claims) forMeter(m meter.Name) *Claim {
 	if c[m] == nil {
 		c[m] = &Claim{Measured: new(big.Rat), Unclaimed: new(big.Rat), Unrated: new(big.Rat)}
 	}

@@ -1,12 +1,13 @@
 package charge
 
 import (
+	"fmt"
 	"math/big"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // TestClaims merges the totals of two hours. Of 7,200 core-seconds (2 core-hours),
@@ -14,31 +15,30 @@ import (
 // (unrated, 1/4). The GiB of network traffic is unrated because PriceBook 7 only
 // prices CPU.
 func TestClaims(t *testing.T) {
-	books := PriceBooks{7: {ID: 7, Rates: pricing.ParsedRates{pricing.FieldCPUHour: 31000}}}
-	used := func(book, coreSeconds, networkBytes int64) Usage {
-		return Usage{
-			BookID: book, ShareSeconds: 1, CoreSeconds: big.NewRat(coreSeconds, 1), NetworkBytes: big.NewRat(networkBytes, 1),
-			GPUSeconds: new(big.Rat), ByteSeconds: new(big.Rat), PVByteHours: new(big.Rat),
+	books := PriceBooks{7: {ID: 7, Rates: Rates{meter.CPUHour: 31000}}}
+	add := func(c Claims, book, coreSeconds, networkBytes int64, claimed bool) {
+		for _, u := range used(book, 1, 1, map[meter.Name]string{meter.CPUHour: fmt.Sprint(coreSeconds), meter.NetworkGb: fmt.Sprint(networkBytes)}) {
+			c.Add(u, claimed, books)
 		}
 	}
 	first, second := Claims{}, Claims{}
-	first.Add(used(7, 3600, 1<<30), true, books)
-	first.Add(used(7, 1800, 0), false, books)
-	second.Add(used(0, 900, 0), true, books) // No PriceBook.
-	second.Add(used(0, 900, 0), false, books)
+	add(first, 7, 3600, 1<<30, true)
+	add(first, 7, 1800, 0, false)
+	add(second, 0, 900, 0, true) // No PriceBook.
+	add(second, 0, 900, 0, false)
 	sum := Claims{}
 	sum.Merge(first)
 	sum.Merge(second)
 
-	got := map[pricing.Meter][3]string{}
+	got := map[meter.Name][3]string{}
 	for m, c := range sum {
 		if c.Measured.Sign() > 0 {
 			got[m] = [3]string{c.Measured.RatString(), c.Unclaimed.RatString(), c.Unrated.RatString()}
 		}
 	}
-	want := map[pricing.Meter][3]string{
-		pricing.MeterCPUHour:   {"2", "3/4", "1/4"},
-		pricing.MeterNetworkGb: {"1", "0", "1"},
+	want := map[meter.Name][3]string{
+		meter.CPUHour:   {"2", "3/4", "1/4"},
+		meter.NetworkGb: {"1", "0", "1"},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("measured, unclaimed, unrated: -want, +got:\n%s", diff)
@@ -46,7 +46,7 @@ func TestClaims(t *testing.T) {
 	if len(sum) != 5 {
 		t.Errorf("got %d meters, want 5 including the unused ones", len(sum))
 	}
-	if first[pricing.MeterCPUHour].Measured.Cmp(big.NewRat(3, 2)) != 0 {
+	if first[meter.CPUHour].Measured.Cmp(big.NewRat(3, 2)) != 0 {
 		t.Error("Merge() modified its argument")
 	}
 }

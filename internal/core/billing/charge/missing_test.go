@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -22,7 +22,7 @@ func TestGatesWithoutObject(t *testing.T) {
 		t.Fatal(err)
 	}
 	period := tick.ActivePeriod{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
-	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: pricing.MeterCPUHour}}}, period, true)
+	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: meter.CPUHour}}}, period, true)
 	supersededAt := func(at time.Time) charge.Chain {
 		return charge.SupersededGates(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
 	}

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
@@ -38,7 +38,7 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	}
 	meters := make([]Meter, 0, len(s.Meters))
 	for _, m := range s.Meters {
-		meters = append(meters, Meter{Name: pricing.Meter(m.Name), Margin: money.Margin{AbsoluteMicros: m.Absolute, FactorMilli: m.Factor}})
+		meters = append(meters, Meter{Name: meter.Name(m.Name), Margin: money.Margin{AbsoluteMicros: m.Absolute, FactorMilli: m.Factor}})
 	}
 	terms, err := NewTerms(f, meters)
 	if err != nil {
@@ -51,11 +51,9 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	return NewBill(terms, tick.ActivePeriod{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
 }
 
-// sumUsage groups allocations like the collector's SQL: by PriceBook and, if only
-// partly billable, by length.
+// sumUsage returns the billable usage of the allocations that s selects.
 func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*reference.PriceBook]int64) []Usage {
-	type key struct{ book, share int64 }
-	sums := map[key]*Usage{}
+	var all []Usage
 	sources := make([]Source, 0, len(s.Sources))
 	for _, src := range s.Sources {
 		sources = append(sources, Source(src))
@@ -73,31 +71,10 @@ func sumUsage(s reference.Subscription, rows []reference.Allocation, ids map[*re
 			continue
 		}
 		span, seconds := to-from, row.End.Unix()-row.Start.Unix()
-		k, weight := key{ids[row.PriceBook], 1}, int64(1)
-		if span != seconds {
-			k.share, weight = seconds, span
-		}
-		u := sums[k]
-		if u == nil {
-			u = &Usage{k.book, k.share, new(big.Rat), new(big.Rat), new(big.Rat), new(big.Rat), new(big.Rat)}
-			sums[k] = u
-		}
-		times := func(n int64, texts ...string) *big.Rat {
-			sum := new(big.Rat)
-			for _, text := range texts {
-				sum.Add(sum, rat(text))
-			}
-			return sum.Mul(sum, new(big.Rat).SetInt64(n))
-		}
-		u.CoreSeconds.Add(u.CoreSeconds, times(span, row.CPU))
-		u.GPUSeconds.Add(u.GPUSeconds, times(span, row.GPU))
-		u.ByteSeconds.Add(u.ByteSeconds, times(span, row.RAM))
-		u.PVByteHours.Add(u.PVByteHours, times(weight, row.PVByteHours))
-		u.NetworkBytes.Add(u.NetworkBytes, times(weight, row.Sent, row.Received))
-	}
-	all := make([]Usage, 0, len(sums))
-	for _, u := range sums { // The result must not depend on map order.
-		all = append(all, *u)
+		sent := new(big.Rat).Add(rat(row.Sent), rat(row.Received))
+		all = append(all, used(ids[row.PriceBook], span, seconds, map[meter.Name]string{
+			meter.CPUHour: row.CPU, meter.GPUHour: row.GPU, meter.RAMGbHour: row.RAM, meter.PVGbHour: row.PVByteHours, meter.NetworkGb: sent.String(),
+		})...)
 	}
 	return all
 }
@@ -118,10 +95,9 @@ func TestAgreesWithReference(t *testing.T) {
 		ids, books := map[*reference.PriceBook]int64{}, PriceBooks{}
 		for i, b := range refBooks {
 			id := int64(i) + 1
-			ids[b], books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.ParsedRates{}}
+			ids[b], books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: Rates{}}
 			for m, rate := range b.Rates {
-				field, _ := pricing.Meter(m).Field()
-				books[id].Rates[field] = money.Micros(rate)
+				books[id].Rates[meter.Name(m)] = money.Micros(rate)
 			}
 		}
 
@@ -139,7 +115,7 @@ func TestAgreesWithReference(t *testing.T) {
 				if w := want[string(row.Source)]; w == nil || w.Cmp(big.NewInt(int64(row.Amount))) != 0 {
 					t.Fatalf("seed %d, case %d %+v, hour %s, %s: want %s, got %d", *seed, n, sub, window, row.Source, w, row.Amount)
 				}
-				if row.Source != pricing.MeterSubscription {
+				if row.Source != meter.Subscription {
 					usageRows++
 				} else if row.Amount > 0 {
 					feeTicks++

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -138,7 +138,7 @@ func (b Bill) CloseOut(run Run, feeCurrency string) ([]Row, error) {
 func (b Bill) finalFee(window time.Time, currency string) (Row, error) {
 	row, err := b.feeRow(window, window.Add(hour.Length), currency)
 	if err != nil {
-		return Row{}, fmt.Errorf("cannot close out %s of hour %s: %w", pricing.MeterSubscription, window.Format(time.RFC3339), err)
+		return Row{}, fmt.Errorf("cannot close out %s of hour %s: %w", meter.Subscription, window.Format(time.RFC3339), err)
 	}
 	row.Finalized = true
 	return row, nil

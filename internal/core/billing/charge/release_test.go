@@ -5,8 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -104,7 +104,7 @@ func TestCloseOut(t *testing.T) {
 	price := money.Micros(500000000)
 	row := func(window string, amount money.Micros, ticks string, details Details) Row {
 		return Row{
-			Window: at(window), Source: pricing.MeterSubscription, Amount: amount, Quantity: rat(ticks),
+			Window: at(window), Source: meter.Subscription, Amount: amount, Quantity: rat(ticks),
 			UnitPrice: &price, Currency: "EUR", Finalized: true, Details: details,
 		}
 	}

@@ -8,24 +8,15 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
-
-// Sources returns what can be charged, in display order: the fee, then the usage
-// meters.
-func Sources() []pricing.Meter {
-	return []pricing.Meter{
-		pricing.MeterSubscription, pricing.MeterCPUHour, pricing.MeterGPUHour,
-		pricing.MeterRAMGbHour, pricing.MeterPVGbHour, pricing.MeterNetworkGb,
-	}
-}
 
 // A Row is the charge of one Subscription for one hour and one source. The fee is
 // counted in ticks: fee periods that end within the hour.
 type Row struct {
 	Window    time.Time // The start of the hour.
-	Source    pricing.Meter
+	Source    meter.Name
 	Amount    money.Micros
 	Quantity  *big.Rat      // Ticks for the fee, units for usage.
 	UnitPrice *money.Micros // Per tick or unit; nil if several prices apply.
@@ -91,7 +82,7 @@ func (b Bill) rows(window, feeEnd time.Time, usage []Usage, books PriceBooks, fe
 	if b.fee != nil {
 		row, err := b.feeRow(window, feeEnd, feeCurrency)
 		if err != nil {
-			return nil, fmt.Errorf("cannot charge %s of hour %s: %w", pricing.MeterSubscription, window.Format(time.RFC3339), err)
+			return nil, fmt.Errorf("cannot charge %s of hour %s: %w", meter.Subscription, window.Format(time.RFC3339), err)
 		}
 		row.Finalized = final
 		rows = append(rows, row)
@@ -123,7 +114,7 @@ func (b Bill) feeRow(window, end time.Time, currency string) (Row, error) {
 	price := b.terms.Fee.PriceMicros
 	return Row{
 		Window:    window,
-		Source:    pricing.MeterSubscription,
+		Source:    meter.Subscription,
 		Amount:    due.Amount,
 		Quantity:  new(big.Rat).SetInt64(due.Ticks),
 		UnitPrice: &price,
@@ -136,12 +127,14 @@ func (b Bill) feeRow(window, end time.Time, currency string) (Row, error) {
 // so the margin alone is never billed. It returns false if no rated usage
 // remains, which is distinct from a row with a zero amount.
 func (m Meter) row(window time.Time, usage []Usage, books PriceBooks) (Row, bool, error) {
-	field, _ := m.Name.Field()
 	amount, quantity := new(big.Rat), new(big.Rat)
 	var parts []part
 	for _, u := range usage {
+		if u.Meter != m.Name {
+			continue
+		}
 		book, known := books[u.BookID]
-		rate, rated := book.Rates[field]
+		rate, rated := book.Rates[m.Name]
 		if !known || !rated {
 			continue
 		}
@@ -149,10 +142,9 @@ func (m Meter) row(window time.Time, usage []Usage, books PriceBooks) (Row, bool
 		if err != nil {
 			return Row{}, false, fmt.Errorf("rate %d of pricebook %d: %w", rate, u.BookID, err)
 		}
-		q := u.quantity(m.Name)
-		quantity.Add(quantity, q)
-		amount.Add(amount, new(big.Rat).Mul(q, new(big.Rat).SetInt64(int64(price))))
-		parts = mergePart(parts, part{book: book, price: price, quantity: q})
+		quantity.Add(quantity, u.Quantity)
+		amount.Add(amount, new(big.Rat).Mul(u.Quantity, new(big.Rat).SetInt64(int64(price))))
+		parts = mergePart(parts, part{book: book, price: price, quantity: u.Quantity})
 	}
 	if len(parts) == 0 {
 		return Row{}, false, nil

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
@@ -28,7 +28,7 @@ type fakeStore struct {
 
 type rowKey struct {
 	window time.Time
-	source pricing.Meter
+	source meter.Name
 }
 
 func newStore() *fakeStore { return &fakeStore{rows: map[rowKey]Row{}} }
@@ -91,10 +91,9 @@ func randomScenario(r *rand.Rand) *scenario {
 	drawn := []*reference.PriceBook{reference.RandomPriceBook(r), reference.RandomPriceBook(r)}
 	for i, b := range drawn {
 		id := int64(i) + 1
-		sc.ids[b], sc.books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: pricing.ParsedRates{}}
+		sc.ids[b], sc.books[id] = id, PriceBook{ID: id, Currency: "EUR", Rates: Rates{}}
 		for m, rate := range b.Rates {
-			field, _ := pricing.Meter(m).Field()
-			sc.books[id].Rates[field] = money.Micros(rate)
+			sc.books[id].Rates[meter.Name(m)] = money.Micros(rate)
 		}
 	}
 	for n := range sc.hours {
@@ -188,14 +187,14 @@ func (sc *scenario) wantAmounts(released bool, finalEnd time.Time) map[rowKey]st
 			break
 		}
 		for source, amount := range sc.sub.Hour(window, sc.final[window]) {
-			want[rowKey{window, pricing.Meter(source)}] = amount.String()
+			want[rowKey{window, meter.Name(source)}] = amount.String()
 		}
 	}
 	if released && sc.sub.Fee != nil {
 		if last := end.Add(-time.Second).Truncate(time.Hour); !last.Before(finalEnd) {
 			amount := sc.sub.Between(last, last.Add(time.Hour))
 			if amount.Sign() > 0 {
-				want[rowKey{last, pricing.MeterSubscription}] = amount.String()
+				want[rowKey{last, meter.Subscription}] = amount.String()
 			}
 		}
 	}

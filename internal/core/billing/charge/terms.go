@@ -2,9 +2,11 @@ package charge
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
@@ -12,15 +14,28 @@ import (
 
 // A Meter is a usage meter an Offering charges for.
 type Meter struct {
-	Name   pricing.Meter
+	Name   meter.Name
 	Margin money.Margin
 	Basis  pricing.Basis
+}
+
+// Meters are the usage meters of an Offering.
+type Meters []Meter
+
+// Basis returns the basis of a meter. It is the usage for one that is not listed.
+func (ms Meters) Basis(name meter.Name) pricing.Basis {
+	for i := range ms {
+		if ms[i].Name == name {
+			return ms[i].Basis
+		}
+	}
+	return pricing.BasisUsage
 }
 
 // Terms are the fee and usage meters of an Offering. Both are optional.
 type Terms struct {
 	Fee    *tick.Terms // Nil if there is no fee.
-	Meters []Meter     // Excludes the "subscription" meter, which has no usage.
+	Meters Meters      // Excludes the "subscription" meter, which has no usage.
 
 	// FeeCurrency pins the currency of the fee. If empty, the currency of the
 	// active PriceBook applies.
@@ -30,34 +45,20 @@ type Terms struct {
 	ShareIdle bool
 }
 
-// Bases returns the basis of each meter. The usage that is passed to a [Bill] must be
-// summed on these bases.
-func (t Terms) Bases() pricing.Bases {
-	of := func(name pricing.Meter) pricing.Basis {
-		for _, m := range t.Meters {
-			if m.Name == name {
-				return m.Basis
-			}
-		}
-		return pricing.BasisUsage
-	}
-	return pricing.Bases{CPU: of(pricing.MeterCPUHour), GPU: of(pricing.MeterGPUHour), RAM: of(pricing.MeterRAMGbHour)}
-}
-
 // NewTerms returns the terms without the "subscription" meter. It returns an
 // error for a duplicate or unknown meter.
 func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 	terms := Terms{Fee: fee}
-	seen := map[pricing.Meter]bool{}
+	seen := map[meter.Name]bool{}
 	for _, m := range meters {
 		if seen[m.Name] {
 			return Terms{}, fmt.Errorf("cannot charge meter %q: declared twice", m.Name)
 		}
 		seen[m.Name] = true
-		if m.Name == pricing.MeterSubscription {
+		if m.Name == meter.Subscription {
 			continue
 		}
-		if _, known := m.Name.Field(); !known {
+		if !meter.Known(m.Name) {
 			return Terms{}, fmt.Errorf("cannot charge meter %q: there is no such meter", m.Name)
 		}
 		terms.Meters = append(terms.Meters, m)
@@ -92,8 +93,26 @@ func (b Bill) Metered() bool { return b.metered }
 // SharesIdle reports whether the Subscription pays a share of idle cost.
 func (b Bill) SharesIdle() bool { return b.terms.ShareIdle && b.metered }
 
-// Bases returns [Terms.Bases].
-func (b Bill) Bases() pricing.Bases { return b.terms.Bases() }
+// Meters returns the meters of the terms. The usage that is passed to a [Bill] must be
+// summed on their bases.
+func (b Bill) Meters() Meters { return b.terms.Meters }
+
+// Meter returns the named meter, or false if it is not charged.
+func (b Bill) Meter(name meter.Name) (Meter, bool) {
+	i := slices.IndexFunc(b.terms.Meters, func(m Meter) bool { return m.Name == name })
+	if i < 0 || !b.metered {
+		return Meter{}, false
+	}
+	return b.terms.Meters[i], true
+}
+
+// Fee returns the fee's terms and schedule, or false if there is no fee.
+func (b Bill) Fee() (tick.Terms, tick.Fee, bool) {
+	if b.fee == nil {
+		return tick.Terms{}, tick.Fee{}, false
+	}
+	return *b.terms.Fee, *b.fee, true
+}
 
 // SourceCount returns the maximum number of rows per hour.
 func (b Bill) SourceCount() int {

@@ -2,74 +2,31 @@ package charge
 
 import (
 	"math/big"
-	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
-// gibibyte is the unit that meter names call "Gb".
-const gibibyte = 1 << 30
-
-const secondsPerHour = int64(hour.Length / time.Second)
-
-// A Usage is the exact sum of a Subscription's allocations (OpenCost's usage
-// records) that have the same hour, PriceBook and ShareSeconds. Each allocation
-// contributes its usage or its request, as [Terms.Bases] selects.
-//
-// An allocation is billable for the seconds in which the Subscription was active.
-// Averages, such as cores, are multiplied by those seconds. Totals, such as
-// network bytes, are prorated, and the division is deferred to keep them exact:
-// 100 bytes over 60 seconds, 30 of them billable, are held as 3,000 with
-// ShareSeconds 60. Fully billable totals are held unchanged with ShareSeconds 1.
+// A Usage is an exact quantity of one meter, in the meter's unit, that a Subscription
+// used in one hour while it was active. It sums allocations with the same PriceBook on the
+// meter's basis. An hour can have several for the same meter and PriceBook.
 type Usage struct {
-	BookID       int64
-	ShareSeconds int64 // At least 1.
-
-	CoreSeconds  *big.Rat
-	GPUSeconds   *big.Rat
-	ByteSeconds  *big.Rat // Memory.
-	PVByteHours  *big.Rat // Multiplied by the billable seconds.
-	NetworkBytes *big.Rat // Sent plus received, multiplied by the billable seconds.
-}
-
-// quantity returns the usage in the units of meter m.
-func (u Usage) quantity(m pricing.Meter) *big.Rat {
-	var sum *big.Rat
-	divisor := big.NewInt(1)
-	switch m {
-	case pricing.MeterCPUHour:
-		sum = u.CoreSeconds
-		divisor.SetInt64(secondsPerHour)
-	case pricing.MeterGPUHour:
-		sum = u.GPUSeconds
-		divisor.SetInt64(secondsPerHour)
-	case pricing.MeterRAMGbHour:
-		sum = u.ByteSeconds
-		divisor.SetInt64(secondsPerHour * gibibyte)
-	case pricing.MeterPVGbHour:
-		sum = u.PVByteHours
-		divisor.Mul(big.NewInt(u.ShareSeconds), big.NewInt(gibibyte))
-	case pricing.MeterNetworkGb:
-		sum = u.NetworkBytes
-		divisor.Mul(big.NewInt(u.ShareSeconds), big.NewInt(gibibyte))
-	case pricing.MeterSubscription:
-		return new(big.Rat)
-	}
-	return new(big.Rat).Quo(sum, new(big.Rat).SetInt(divisor))
+	Meter    meter.Name
+	BookID   int64 // Zero without a PriceBook.
+	Quantity *big.Rat
 }
 
 // Unrated returns the bill's meters that have usage without a rate. That usage is
 // not billed, so callers should report it.
-func (b Bill) Unrated(usage []Usage, books PriceBooks) []pricing.Meter {
+func (b Bill) Unrated(usage []Usage, books PriceBooks) []meter.Name {
 	if !b.metered {
 		return nil
 	}
-	var unrated []pricing.Meter
+	var unrated []meter.Name
 	for _, m := range b.terms.Meters {
-		field, _ := m.Name.Field()
 		for _, u := range usage {
-			if _, rated := books[u.BookID].Rates[field]; !rated && u.quantity(m.Name).Sign() > 0 {
+			if u.Meter == m.Name && !books.rated(u) && u.Quantity.Sign() > 0 {
 				unrated = append(unrated, m.Name)
 				break
 			}
@@ -83,8 +40,28 @@ func (b Bill) Unrated(usage []Usage, books PriceBooks) []pricing.Meter {
 type PriceBook struct {
 	ID       int64
 	Currency string
-	Rates    pricing.ParsedRates
+	Rates    Rates
 }
 
 // PriceBooks maps database IDs to snapshots.
 type PriceBooks map[int64]PriceBook
+
+func (p PriceBooks) rated(u Usage) bool {
+	_, rated := p[u.BookID].Rates[u.Meter]
+	return rated
+}
+
+// Rates are prices per unit, before the margin. A meter without a rate has no entry.
+type Rates map[meter.Name]money.Micros
+
+// RatesOf returns the rates that price a meter.
+func RatesOf(parsed pricing.ParsedRates) Rates {
+	rates := Rates{}
+	for _, m := range meter.Sources() {
+		field, _ := pricing.FieldOf(m)
+		if rate, set := parsed[field]; set {
+			rates[m] = rate
+		}
+	}
+	return rates
+}

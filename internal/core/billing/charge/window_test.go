@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -15,7 +15,7 @@ import (
 var (
 	hourly  = Terms{Fee: fee(tick.ActivatedAt, "1h", 40000000)}
 	monthly = Terms{Fee: fee(tick.MonthBoundary, "1", 500000000)}
-	usage   = Terms{Meters: []Meter{{Name: pricing.MeterCPUHour}}}
+	usage   = Terms{Meters: []Meter{{Name: meter.CPUHour}}}
 	both    = Terms{Fee: hourly.Fee, Meters: usage.Meters}
 )
 

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
@@ -30,15 +31,6 @@ func NewDataset(cluster, issuer string, month time.Time) *Dataset {
 	}}
 }
 
-var units = map[pricing.Meter]string{
-	pricing.MeterSubscription: "Units",
-	pricing.MeterCPUHour:      "Core-Hours",
-	pricing.MeterGPUHour:      "GPU-Hours",
-	pricing.MeterRAMGbHour:    "GiB-Hours",
-	pricing.MeterPVGbHour:     "GiB-Hours",
-	pricing.MeterNetworkGb:    "GiB",
-}
-
 // Charge returns the row of a charge.
 func (d *Dataset) Charge(c *Charge) Row {
 	r := d.row(&c.Entry)
@@ -52,12 +44,12 @@ func (d *Dataset) Charge(c *Charge) Row {
 	r[fieldListCost] = formatFixed(new(big.Int).Mul(quantity, big.NewInt(int64(c.UnitPrice))), productScale)
 	r[fieldPricingCategory] = "Standard"
 	r[fieldPricingQuantity] = formatFixed(quantity, quantityScale)
-	r[fieldPricingUnit] = units[c.Meter]
+	r[fieldPricingUnit] = meter.Lookup(c.Meter).Unit
 	r[fieldSkuID] = c.OfferingUID + "/" + string(c.Meter)
 	r[fieldSkuMeter] = string(c.Meter)
 	r[fieldSkuPriceID] = r[fieldSkuID] + "/" + c.Currency + "/" + strconv.FormatInt(int64(c.UnitPrice), 10)
 	r[fieldProvisional] = strconv.FormatBool(c.Provisional)
-	if c.Meter == pricing.MeterSubscription {
+	if c.Meter == meter.Subscription {
 		r[fieldFrequency] = "Recurring"
 		return r
 	}
@@ -69,7 +61,7 @@ func (d *Dataset) Charge(c *Charge) Row {
 // pricingQuantity derives the quantity of a fee from its amount, because the
 // stored quantity counts a prorated billing interval as a whole one.
 func (c *Charge) pricingQuantity() *big.Int {
-	if c.Meter != pricing.MeterSubscription || c.UnitPrice == 0 {
+	if c.Meter != meter.Subscription || c.UnitPrice == 0 {
 		return c.Quantity
 	}
 	q := new(big.Int).Mul(big.NewInt(int64(c.Amount)), oneUnit)
@@ -128,8 +120,8 @@ func (d *Dataset) row(e *Entry) Row {
 	return r
 }
 
-func category(m pricing.Meter) string {
-	if m == pricing.MeterSubscription {
+func category(m meter.Name) string {
+	if m == meter.Subscription {
 		return "Purchase"
 	}
 	return "Usage"

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 func TestColumns(t *testing.T) {
@@ -45,10 +45,10 @@ func TestRows(t *testing.T) {
 	february := january.AddDate(0, 1, 0)
 	d := NewDataset("prod", "Platform", february)
 	web := &Subscription{UID: "u1", Name: "web", Namespace: "acme", NamespaceUID: "n1", Offering: "catalogue/web", Tags: Tags(map[string]string{"team": "a&b", "app": "x"})}
-	entry := func(month time.Time, meter pricing.Meter, amount money.Micros) Entry {
+	entry := func(month time.Time, meter meter.Name, amount money.Micros) Entry {
 		return Entry{Subscription: web, Start: month, End: month.AddDate(0, 1, 0), Meter: meter, Currency: "EUR", Amount: amount, Statement: "prod-000007", Line: 3}
 	}
-	adjustment := func(month time.Time, kind string, meter pricing.Meter) Row {
+	adjustment := func(month time.Time, kind string, meter meter.Name) Row {
 		return d.Adjustment(&Adjustment{Entry: entry(month, meter, -1_500_000), Kind: kind, Reason: "outage"})
 	}
 	type values = map[string]string

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -38,7 +39,7 @@ func Tags(labels map[string]string) string {
 type Entry struct {
 	Subscription *Subscription
 	Start, End   time.Time // End is exclusive.
-	Meter        pricing.Meter
+	Meter        meter.Name
 	Currency     string
 	Amount       money.Micros
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -82,7 +82,7 @@ func (s Subscription) projectFee(spans []bill.Period) ([]bill.Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		entries[i] = s.entry(Source{Meter: string(pricing.MeterSubscription), Currency: s.FeeCurrency}, span, amount)
+		entries[i] = s.entry(Source{Meter: string(meter.Subscription), Currency: s.FeeCurrency}, span, amount)
 	}
 	return entries, nil
 }

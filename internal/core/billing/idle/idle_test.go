@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/testkit/reference"
 )
 
@@ -24,10 +24,10 @@ func divide(t *testing.T, cost money.Micros, measured string, billed []string, s
 	t.Helper()
 	quantities := make([]Quantity, 0, len(billed)+1)
 	for i, units := range billed {
-		quantities = append(quantities, Quantity{VersionID: int64(i), Meter: pricing.MeterCPUHour, Units: rat(units), Sharing: i < sharing})
+		quantities = append(quantities, Quantity{VersionID: int64(i), Meter: meter.CPUHour, Units: rat(units), Sharing: i < sharing})
 	}
-	quantities = append(quantities, Quantity{Meter: pricing.MeterRAMGbHour, Units: rat("1000"), Sharing: true}) // Must not count.
-	pool := Pool{Meter: pricing.MeterCPUHour, Currency: "EUR", Idle: cost, Measured: rat(measured), Billed: Billed(pricing.MeterCPUHour, quantities)}
+	quantities = append(quantities, Quantity{Meter: meter.RAMGbHour, Units: rat("1000"), Sharing: true}) // Must not count.
+	pool := Pool{Meter: meter.CPUHour, Currency: "EUR", Idle: cost, Measured: rat(measured), Billed: Billed(meter.CPUHour, quantities)}
 	shares, err := Shares([]Pool{pool}, quantities)
 	if err != nil {
 		t.Fatal(err)
@@ -84,12 +84,12 @@ func TestNewCosts(t *testing.T) {
 		}
 		return d
 	}
-	got, err := NewCosts(number("-0.07824"), number("0.95"), number("0.4114799"))
-	if diff := cmp.Diff(Costs{pricing.MeterCPUHour: 0, pricing.MeterGPUHour: 950_000, pricing.MeterRAMGbHour: 411_479}, got); err != nil || diff != "" {
+	got, err := NewCosts(map[meter.Name]decimal.Decimal{meter.CPUHour: number("-0.07824"), meter.GPUHour: number("0.95"), meter.RAMGbHour: number("0.4114799")})
+	if diff := cmp.Diff(Costs{meter.CPUHour: 0, meter.GPUHour: 950_000, meter.RAMGbHour: 411_479}, got); err != nil || diff != "" {
 		t.Errorf("error %v; -want, +got:\n%s", err, diff)
 	}
 	for _, text := range []string{"1000000000.000001", "1e25"} {
-		if got, err := NewCosts(number("1"), number(text), number("1")); err == nil {
+		if got, err := NewCosts(map[meter.Name]decimal.Decimal{meter.CPUHour: number("1"), meter.GPUHour: number(text), meter.RAMGbHour: number("1")}); err == nil {
 			t.Errorf("%s is accepted as %v", text, got)
 		}
 	}

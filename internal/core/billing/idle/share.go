@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 const idPrefix = "idle:"
@@ -23,7 +23,7 @@ func IsID(id string) bool { return idPattern.MatchString(id) }
 
 // A Pool is one month's idle cost of a meter in one currency.
 type Pool struct {
-	Meter    pricing.Meter
+	Meter    meter.Name
 	Currency string
 	Idle     money.Micros
 
@@ -36,7 +36,7 @@ type Pool struct {
 type Quantity struct {
 	UID       string
 	VersionID int64 // The newest Subscription version that the charges name.
-	Meter     pricing.Meter
+	Meter     meter.Name
 	Units     *big.Rat
 	Sharing   bool // Its Offering sets shareIdle.
 }
@@ -55,10 +55,10 @@ func AnySharing(quantities []Quantity) bool {
 }
 
 // Billed returns the sum of the quantities of a meter, shared or not.
-func Billed(meter pricing.Meter, quantities []Quantity) *big.Rat {
+func Billed(name meter.Name, quantities []Quantity) *big.Rat {
 	sum := new(big.Rat)
 	for _, q := range quantities {
-		if q.Meter == meter {
+		if q.Meter == name {
 			sum.Add(sum, q.Units)
 		}
 	}

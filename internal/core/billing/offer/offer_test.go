@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -216,11 +217,11 @@ func reachesACycle(graph []Offering) bool {
 func TestDecide(t *testing.T) {
 	book := func(cpu string) []pricing.PriceBook {
 		return []pricing.PriceBook{{
-			Key: ref.Key{Namespace: "finance", Name: "tariff"}, Generation: 2, Active: true, Mode: pricing.Currency, Rates: &pricing.Rates{CPUHour: cpu},
+			Key: ref.Key{Namespace: "finance", Name: "tariff"}, Generation: 2, Active: true, Mode: pricing.Currency, Rates: pricing.Rates{pricing.FieldCPUHour: cpu},
 		}}
 	}
-	metered := pricing.Terms{Offering: key("a"), Items: []pricing.Item{{Meter: pricing.MeterCPUHour}}}
-	units := []pricing.UnitPrice{{Meter: pricing.MeterCPUHour, Micros: 25000}}
+	metered := pricing.Terms{Offering: key("a"), Items: []pricing.Item{{Meter: meter.CPUHour}}}
+	units := []pricing.UnitPrice{{Meter: meter.CPUHour, Micros: 25000}}
 	const from = "resolved from pricebook finance/tariff generation 2"
 	const noBook = "offering ns/a: no active pricebook to resolve metered pricing"
 

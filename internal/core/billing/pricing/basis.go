@@ -1,6 +1,10 @@
 package pricing
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
 
 // A Basis selects the quantity that a meter charges.
 type Basis string
@@ -14,12 +18,12 @@ const (
 
 // ParseBasis reads the API value for a meter. It returns an error for an unknown
 // value, or a meter that has no requests.
-func ParseBasis(m Meter, text string) (Basis, error) {
+func ParseBasis(m meter.Name, text string) (Basis, error) {
 	switch b := Basis(text); {
 	case text == "":
 		return BasisUsage, nil
-	case !m.Requestable():
-		return "", fmt.Errorf("basis applies only to cpuHour, ramGbHour and gpuHour; remove it from meter %q", m)
+	case !meter.Lookup(m).Requestable:
+		return "", fmt.Errorf("basis applies only to %s; remove it from meter %q", meter.Join(meter.Requestable(), "and"), m)
 	case text == BasisUsage.String():
 		return BasisUsage, nil
 	case b == BasisRequest || b == BasisMax:
@@ -39,12 +43,3 @@ func (b Basis) String() string {
 // ChargesRequest reports whether an allocation is charged by its request. larger is
 // true if the request exceeds the usage.
 func (b Basis) ChargesRequest(larger bool) bool { return b == BasisRequest || b == BasisMax && larger }
-
-// Bases holds the basis of each meter that has one.
-type Bases struct{ CPU, GPU, RAM Basis }
-
-// Requestable reports whether the meter counts node capacity, which pods request and
-// which can be idle.
-func (m Meter) Requestable() bool {
-	return m == MeterCPUHour || m == MeterGPUHour || m == MeterRAMGbHour
-}

@@ -2,6 +2,7 @@ package pricing
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,26 +12,20 @@ import (
 // copied verbatim. Unset rates become "0", because OpenCost cannot represent
 // them. The description contains the PriceBook's name but not its namespace.
 func Document(name string, r Rates) map[string]string {
+	rate := func(f Field) string { return cmp.Or(r[f], "0") }
 	return map[string]string{
 		"provider":              "custom",
 		"description":           "Pricebook from: " + name,
-		"CPU":                   orZero(r.CPUHour),
-		"spotCPU":               orZero(r.SpotCPUHour),
-		"RAM":                   orZero(r.RAMGbHour),
-		"spotRAM":               orZero(r.SpotRAMGbHour),
-		"GPU":                   orZero(r.GPUHour),
-		"storage":               orZero(r.PVGbHour),
-		"zoneNetworkEgress":     orZero(r.NetworkGiB),
-		"regionNetworkEgress":   orZero(r.NetworkGiB),
-		"internetNetworkEgress": orZero(r.NetworkGiB),
+		"CPU":                   rate(FieldCPUHour),
+		"spotCPU":               rate(FieldSpotCPUHour),
+		"RAM":                   rate(FieldRAMGbHour),
+		"spotRAM":               rate(FieldSpotRAMGbHour),
+		"GPU":                   rate(FieldGPUHour),
+		"storage":               rate(FieldPVGbHour),
+		"zoneNetworkEgress":     rate(FieldNetworkGiB),
+		"regionNetworkEgress":   rate(FieldNetworkGiB),
+		"internetNetworkEgress": rate(FieldNetworkGiB),
 	}
-}
-
-func orZero(rate string) string {
-	if rate == "" {
-		return "0"
-	}
-	return rate
 }
 
 // EncodeDocument returns canonical JSON: sorted keys, two-space indentation and a

@@ -22,13 +22,13 @@ func TestDocument(t *testing.T) {
 		"UnsetRates": {
 			reason: "Unset rates are written as \"0\".",
 			book:   "tariff-a",
-			rates:  Rates{CPUHour: "0.025", RAMGbHour: "0.0035"},
+			rates:  Rates{FieldCPUHour: "0.025", FieldRAMGbHour: "0.0035"},
 		},
 		"AllRates": {
 			reason: "Rates are copied verbatim, and networkGiB sets all three egress prices.",
 			book:   "all-rates",
 			rates: Rates{
-				CPUHour: "1.80", SpotCPUHour: "2", RAMGbHour: "003", SpotRAMGbHour: "4", PVGbHour: "5", GPUHour: "0.0", NetworkGiB: "7",
+				FieldCPUHour: "1.80", FieldSpotCPUHour: "2", FieldRAMGbHour: "003", FieldSpotRAMGbHour: "4", FieldPVGbHour: "5", FieldGPUHour: "0.0", FieldNetworkGiB: "7",
 			},
 		},
 	}
@@ -55,7 +55,7 @@ func TestDocument(t *testing.T) {
 }
 
 func TestSameDocument(t *testing.T) {
-	doc := Document("tariff-a", Rates{CPUHour: "0.025"})
+	doc := Document("tariff-a", Rates{FieldCPUHour: "0.025"})
 	own, err := EncodeDocument(doc)
 	if err != nil {
 		t.Fatal(err)
@@ -99,7 +99,9 @@ func TestDocumentMatchesOpenCostSchema(t *testing.T) {
 	}
 
 	for _, rate := range []string{"", "0", "0.025", "003", "0.0000004", "9223372036854.775807", strings.Repeat("9", 40)} {
-		text, err := EncodeDocument(Document(`"tariff" <a> & \ é`, Rates{rate, rate, rate, rate, rate, rate, rate}))
+		text, err := EncodeDocument(Document(`"tariff" <a> & \ é`, Rates{
+			FieldCPUHour: rate, FieldSpotCPUHour: rate, FieldRAMGbHour: rate, FieldSpotRAMGbHour: rate, FieldPVGbHour: rate, FieldGPUHour: rate, FieldNetworkGiB: rate,
+		}))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -40,7 +41,7 @@ type Fee struct {
 
 // An Item is one entry of an Offering's resourcePricing.
 type Item struct {
-	Meter  Meter
+	Meter  meter.Name
 	Margin money.Margin
 }
 
@@ -55,7 +56,7 @@ type Terms struct {
 
 // A UnitPrice is the price of one unit of a meter, including the margin.
 type UnitPrice struct {
-	Meter  Meter
+	Meter  meter.Name
 	Micros money.Micros
 }
 
@@ -74,7 +75,7 @@ type Price struct {
 // Duplicate fails if a meter is declared twice, because both entries would write
 // the same charge row.
 func (t Terms) Duplicate() Failure {
-	seen := map[Meter]bool{}
+	seen := map[meter.Name]bool{}
 	for _, item := range t.Items {
 		if seen[item.Meter] {
 			return Failure{ValidationError, fmt.Sprintf("duplicate meter %q in resourcePricing", item.Meter)}
@@ -146,11 +147,11 @@ func checkUsedRates(t Terms, book PriceBook) Failure {
 		return Failure{}
 	}
 	for _, item := range t.Items {
-		field, ok := item.Meter.Field()
+		field, ok := FieldOf(item.Meter)
 		if !ok {
 			continue
 		}
-		text := book.Rates.Of(field)
+		text := book.Rates[field]
 		if _, err := ParseRate(text); err != nil {
 			bad := &RateError{Field: field, Value: text, Detail: err.Error()}
 			return Failure{PricebookParseFailed, fmt.Sprintf("meter %q: pricebook %s: %s", item.Meter, book.Key, bad)}
@@ -160,7 +161,7 @@ func checkUsedRates(t Terms, book PriceBook) Failure {
 }
 
 func unitPrice(t Terms, item Item, book PriceBook, parsed ParsedRates) (UnitPrice, Failure) {
-	if item.Meter == MeterSubscription {
+	if item.Meter == meter.Subscription {
 		// This meter mirrors the fee. It adds no charge and its margin is ignored.
 		unit := UnitPrice{Meter: item.Meter}
 		if t.Fee != nil {
@@ -168,15 +169,15 @@ func unitPrice(t Terms, item Item, book PriceBook, parsed ParsedRates) (UnitPric
 		}
 		return unit, Failure{}
 	}
-	field, ok := item.Meter.Field()
+	field, ok := FieldOf(item.Meter)
 	if !ok {
 		return UnitPrice{}, Failure{ValidationError, fmt.Sprintf("meter %q is unknown", item.Meter)}
 	}
-	rate := parsed.Micros(field)
-	if rate == nil {
+	rate, set := parsed[field]
+	if !set {
 		return UnitPrice{}, Failure{PricebookParseFailed, fmt.Sprintf("rate %q is unset on pricebook %s", field, book.Key)}
 	}
-	micros, err := item.Margin.Apply(*rate)
+	micros, err := item.Margin.Apply(rate)
 	if err != nil {
 		return UnitPrice{}, Failure{ValidationError, fmt.Sprintf("meter %q: %s", item.Meter, err)}
 	}

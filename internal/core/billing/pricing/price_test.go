@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -12,7 +13,7 @@ import (
 func factor(milli int64) money.Margin { return money.Margin{FactorMilli: &milli} }
 func plus(micros int64) money.Margin  { return money.Margin{AbsoluteMicros: &micros} }
 
-func items(meters ...Meter) []Item {
+func items(meters ...meter.Name) []Item {
 	list := make([]Item, 0, len(meters))
 	for _, m := range meters {
 		list = append(list, Item{Meter: m})
@@ -32,7 +33,7 @@ func TestResolve(t *testing.T) {
 	offering := ref.Key{Namespace: "catalogue", Name: "gpu-bench-v1"}
 	tariff := ref.Key{Namespace: "finance", Name: "tariff-a"}
 	active := func(r Rates) []PriceBook {
-		return []PriceBook{{Key: tariff, Generation: 3, Active: true, Mode: Currency, Rates: &r}}
+		return []PriceBook{{Key: tariff, Generation: 3, Active: true, Mode: Currency, Rates: r}}
 	}
 	const from = "resolved from pricebook finance/tariff-a generation 3"
 	const none = "offering catalogue/gpu-bench-v1: no active pricebook to resolve metered pricing"
@@ -47,19 +48,19 @@ func TestResolve(t *testing.T) {
 			reason: "Margins are applied and the fee period is canonicalized.",
 			terms: Terms{
 				Fee:   &Fee{Alignment: AlignDayBoundary, Period: "1", PriceMicros: 24000000},
-				Items: []Item{{MeterGPUHour, factor(1200)}, {MeterRAMGbHour, plus(200)}},
+				Items: []Item{{meter.GPUHour, factor(1200)}, {meter.RAMGbHour, plus(200)}},
 			},
-			books: active(Rates{GPUHour: "1.80", RAMGbHour: "0.004"}),
-			want:  want{Price: Price{Units: []UnitPrice{{MeterGPUHour, 2160000}, {MeterRAMGbHour, 4200}}, FeePeriod: "1d", Origin: from}},
+			books: active(Rates{FieldGPUHour: "1.80", FieldRAMGbHour: "0.004"}),
+			want:  want{Price: Price{Units: []UnitPrice{{meter.GPUHour, 2160000}, {meter.RAMGbHour, 4200}}, FeePeriod: "1d", Origin: from}},
 		},
 		"Margins": {
 			reason: "Markups, discounts, absolute margins and a zero factor are applied.",
 			terms: Terms{Items: []Item{
-				{MeterCPUHour, factor(1250)}, {MeterPVGbHour, factor(980)}, {MeterRAMGbHour, plus(150)}, {MeterGPUHour, factor(0)},
+				{meter.CPUHour, factor(1250)}, {meter.PVGbHour, factor(980)}, {meter.RAMGbHour, plus(150)}, {meter.GPUHour, factor(0)},
 			}},
-			books: active(Rates{CPUHour: "0.025", PVGbHour: "0.000121", RAMGbHour: "0.0035", GPUHour: "1.8"}),
+			books: active(Rates{FieldCPUHour: "0.025", FieldPVGbHour: "0.000121", FieldRAMGbHour: "0.0035", FieldGPUHour: "1.8"}),
 			want: want{Price: Price{Units: []UnitPrice{
-				{MeterCPUHour, 31250}, {MeterPVGbHour, 118}, {MeterRAMGbHour, 3650}, {MeterGPUHour, 0},
+				{meter.CPUHour, 31250}, {meter.PVGbHour, 118}, {meter.RAMGbHour, 3650}, {meter.GPUHour, 0},
 			}, Origin: from}},
 		},
 		"FeeOnly": {
@@ -73,31 +74,31 @@ func TestResolve(t *testing.T) {
 		},
 		"NoBook": {
 			reason: "Meters require an active PriceBook.",
-			terms:  Terms{Items: items(MeterCPUHour)},
+			terms:  Terms{Items: items(meter.CPUHour)},
 			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"InactiveBook": {
 			reason: "Inactive PriceBooks are ignored.",
-			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  []PriceBook{{Key: tariff, Mode: Currency, Rates: &Rates{CPUHour: "1"}}},
+			terms:  Terms{Items: items(meter.CPUHour)},
+			books:  []PriceBook{{Key: tariff, Mode: Currency, Rates: Rates{FieldCPUHour: "1"}}},
 			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"ActivePercentBook": {
 			reason: "Percent-mode PriceBooks are ignored.",
-			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  []PriceBook{{Key: tariff, Active: true, Mode: "percent", Rates: &Rates{CPUHour: "1"}}},
+			terms:  Terms{Items: items(meter.CPUHour)},
+			books:  []PriceBook{{Key: tariff, Active: true, Mode: "percent", Rates: Rates{FieldCPUHour: "1"}}},
 			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"TwoActiveBooks": {
 			reason: "Neither of two active PriceBooks is used.",
-			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  append(active(Rates{CPUHour: "1"}), PriceBook{Active: true, Mode: Currency, Rates: &Rates{CPUHour: "2"}}),
+			terms:  Terms{Items: items(meter.CPUHour)},
+			books:  append(active(Rates{FieldCPUHour: "1"}), PriceBook{Active: true, Mode: Currency, Rates: Rates{FieldCPUHour: "2"}}),
 			want:   want{Failure: Failure{NoActivePricebook, none}},
 		},
 		"NeededRateDoesNotParse": {
 			reason: "The message names the meter and the value.",
-			terms:  Terms{Items: items(MeterNetworkGb)},
-			books:  active(Rates{NetworkGiB: "9223372036855"}),
+			terms:  Terms{Items: items(meter.NetworkGb)},
+			books:  active(Rates{FieldNetworkGiB: "9223372036855"}),
 			want: want{Failure: Failure{
 				PricebookParseFailed,
 				`meter "networkGb": pricebook finance/tariff-a: rate "networkGiB" ("9223372036855"): larger than 9223372036854.775807`,
@@ -105,53 +106,53 @@ func TestResolve(t *testing.T) {
 		},
 		"OtherRateDoesNotParse": {
 			reason: "An invalid rate fails resolution even if no meter uses it.",
-			terms:  Terms{Items: items(MeterCPUHour)},
-			books:  active(Rates{CPUHour: "1", SpotCPUHour: "x"}),
+			terms:  Terms{Items: items(meter.CPUHour)},
+			books:  active(Rates{FieldCPUHour: "1", FieldSpotCPUHour: "x"}),
 			want:   want{Failure: Failure{PricebookParseFailed, `pricebook finance/tariff-a: rate "spotCPUHour" ("x"): not a decimal number`}},
 		},
 		"NoRates": {
 			reason: "A PriceBook without a rates block is invalid.",
-			terms:  Terms{Items: items(MeterCPUHour)},
+			terms:  Terms{Items: items(meter.CPUHour)},
 			books:  []PriceBook{{Key: tariff, Active: true, Mode: Currency}},
 			want:   want{Failure: Failure{PricebookParseFailed, "pricebook finance/tariff-a: rates must be set when valuationMode is currency"}},
 		},
 		"UnsetRate": {
 			reason: "A rate that is not set would publish the bare margin.",
-			terms:  Terms{Items: []Item{{MeterGPUHour, plus(200)}}},
-			books:  active(Rates{CPUHour: "1"}),
+			terms:  Terms{Items: []Item{{meter.GPUHour, plus(200)}}},
+			books:  active(Rates{FieldCPUHour: "1"}),
 			want:   want{Failure: Failure{PricebookParseFailed, `rate "gpuHour" is unset on pricebook finance/tariff-a`}},
 		},
 		"ZeroRate": {
 			reason: "An explicit zero resolves normally.",
-			terms:  Terms{Items: []Item{{MeterGPUHour, plus(200)}}},
-			books:  active(Rates{GPUHour: "0"}),
-			want:   want{Price: Price{Units: []UnitPrice{{MeterGPUHour, 200}}, Origin: from}},
+			terms:  Terms{Items: []Item{{meter.GPUHour, plus(200)}}},
+			books:  active(Rates{FieldGPUHour: "0"}),
+			want:   want{Price: Price{Units: []UnitPrice{{meter.GPUHour, 200}}, Origin: from}},
 		},
-		"MeterSubscription": {
+		"meter.Subscription": {
 			reason: "The subscription meter publishes the fee and ignores its margin.",
 			terms: Terms{
 				Fee:   &Fee{Alignment: AlignActivatedAt, Period: "90m", PriceMicros: 5},
-				Items: []Item{{MeterSubscription, factor(2000)}},
+				Items: []Item{{meter.Subscription, factor(2000)}},
 			},
 			books: active(Rates{}),
-			want:  want{Price: Price{Units: []UnitPrice{{MeterSubscription, 5}}, FeePeriod: "90m", Origin: from}},
+			want:  want{Price: Price{Units: []UnitPrice{{meter.Subscription, 5}}, FeePeriod: "90m", Origin: from}},
 		},
 		"MeterSubscriptionWithoutFee": {
 			reason: "Without a fee, the subscription meter is zero.",
-			terms:  Terms{Items: items(MeterSubscription)},
+			terms:  Terms{Items: items(meter.Subscription)},
 			books:  active(Rates{}),
-			want:   want{Price: Price{Units: []UnitPrice{{MeterSubscription, 0}}, Origin: from}},
+			want:   want{Price: Price{Units: []UnitPrice{{meter.Subscription, 0}}, Origin: from}},
 		},
 		"DuplicateMeter": {
 			reason: "Two entries of one meter would write one charge row.",
-			terms:  Terms{Items: items(MeterCPUHour, MeterGPUHour, MeterCPUHour)},
-			books:  active(Rates{CPUHour: "1", GPUHour: "1"}),
+			terms:  Terms{Items: items(meter.CPUHour, meter.GPUHour, meter.CPUHour)},
+			books:  active(Rates{FieldCPUHour: "1", FieldGPUHour: "1"}),
 			want:   want{Failure: Failure{ValidationError, `duplicate meter "cpuHour" in resourcePricing`}},
 		},
 		"PriceTooLarge": {
 			reason: "An overflow fails resolution.",
-			terms:  Terms{Items: []Item{{MeterCPUHour, factor(1001)}}},
-			books:  active(Rates{CPUHour: "9223372036854.775807"}),
+			terms:  Terms{Items: []Item{{meter.CPUHour, factor(1001)}}},
+			books:  active(Rates{FieldCPUHour: "9223372036854.775807"}),
 			want: want{Failure: Failure{
 				ValidationError,
 				`meter "cpuHour": 9232595408891630582 micros: amount does not fit 64 bits of micros`,
@@ -172,10 +173,10 @@ func TestResolve(t *testing.T) {
 }
 
 func TestPriceChanged(t *testing.T) {
-	terms := Terms{Items: items(MeterCPUHour)}
-	published := []UnitPrice{{MeterCPUHour, 25000}}
+	terms := Terms{Items: items(meter.CPUHour)}
+	published := []UnitPrice{{meter.CPUHour, 25000}}
 	book := func(cpu string) []PriceBook {
-		return []PriceBook{{Active: true, Mode: Currency, Rates: &Rates{CPUHour: cpu}}}
+		return []PriceBook{{Active: true, Mode: Currency, Rates: Rates{FieldCPUHour: cpu}}}
 	}
 
 	cases := map[string]struct {

@@ -13,38 +13,8 @@ import (
 // percent, which pricing ignores.
 const Currency = "currency"
 
-// Rates are a PriceBook's unparsed rates. An empty string means unset.
-type Rates struct {
-	CPUHour       string
-	SpotCPUHour   string
-	RAMGbHour     string
-	SpotRAMGbHour string
-	PVGbHour      string
-	GPUHour       string
-	NetworkGiB    string
-}
-
-// Of returns the text of one rate.
-func (r Rates) Of(f Field) string {
-	switch f {
-	case FieldCPUHour:
-		return r.CPUHour
-	case FieldSpotCPUHour:
-		return r.SpotCPUHour
-	case FieldRAMGbHour:
-		return r.RAMGbHour
-	case FieldSpotRAMGbHour:
-		return r.SpotRAMGbHour
-	case FieldPVGbHour:
-		return r.PVGbHour
-	case FieldGPUHour:
-		return r.GPUHour
-	case FieldNetworkGiB:
-		return r.NetworkGiB
-	default:
-		return ""
-	}
-}
+// Rates are a PriceBook's unparsed rates. An absent or empty one is unset.
+type Rates map[Field]string
 
 // A PriceBook holds the fields that affect pricing.
 type PriceBook struct {
@@ -56,7 +26,7 @@ type PriceBook struct {
 
 	// Rates is nil if the block is absent, which is an error in currency mode. An
 	// empty block is valid and leaves all rates unset.
-	Rates *Rates
+	Rates Rates
 }
 
 // errNoRates appears in a condition, so it uses API field names.
@@ -66,12 +36,20 @@ var errNoRates = errors.New("rates must be set when valuationMode is currency")
 // is an explicit rate.
 type ParsedRates map[Field]money.Micros
 
-// Micros returns the rate, or nil if it is unset.
-func (t ParsedRates) Micros(f Field) *money.Micros {
-	if m, ok := t[f]; ok {
-		return &m
+// Prices are the currency and the parsed rates of a PriceBook. Re-ratings store their JSON.
+type Prices struct {
+	Currency string      `json:"currency"`
+	Rates    ParsedRates `json:"rateMicros"`
+}
+
+// Prices returns the PriceBook's prices. Their Rates are nil unless it is in currency mode
+// and passes [PriceBook.Validate].
+func (b PriceBook) Prices() Prices {
+	p := Prices{Currency: b.Currency}
+	if b.Mode == Currency {
+		p.Rates, _, _ = b.parsedRates()
 	}
-	return nil
+	return p
 }
 
 // Parse parses rates in the order of [Fields] and returns a [*RateError] for the
@@ -79,16 +57,16 @@ func (t ParsedRates) Micros(f Field) *money.Micros {
 func Parse(r Rates) (t ParsedRates, notes []string, err error) {
 	t = ParsedRates{}
 	for _, f := range Fields() {
-		rate, err := ParseRate(r.Of(f))
+		rate, err := ParseRate(r[f])
 		if err != nil {
-			return nil, nil, &RateError{Field: f, Value: r.Of(f), Detail: err.Error()}
+			return nil, nil, &RateError{Field: f, Value: r[f], Detail: err.Error()}
 		}
 		if rate.Micros == nil {
 			continue
 		}
 		t[f] = *rate.Micros
 		if rate.Rounded {
-			notes = append(notes, fmt.Sprintf("rate %q (%q) rounded to %d micros", f, clip(r.Of(f)), *rate.Micros))
+			notes = append(notes, fmt.Sprintf("rate %q (%q) rounded to %d micros", f, clip(r[f]), *rate.Micros))
 		}
 	}
 	return t, notes, nil
@@ -110,5 +88,5 @@ func (b PriceBook) parsedRates() (ParsedRates, []string, error) {
 	if b.Rates == nil {
 		return nil, nil, errNoRates
 	}
-	return Parse(*b.Rates)
+	return Parse(b.Rates)
 }

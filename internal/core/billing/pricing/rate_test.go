@@ -134,11 +134,11 @@ func TestValidate(t *testing.T) {
 	}{
 		"Valid": {
 			reason: "Valid rates produce no note.",
-			book:   PriceBook{Mode: Currency, Rates: &Rates{CPUHour: "0.025", GPUHour: "1.80"}},
+			book:   PriceBook{Mode: Currency, Rates: Rates{FieldCPUHour: "0.025", FieldGPUHour: "1.80"}},
 		},
 		"EmptyBlock": {
 			reason: "An empty rates block is valid.",
-			book:   PriceBook{Mode: Currency, Rates: &Rates{}},
+			book:   PriceBook{Mode: Currency, Rates: Rates{}},
 		},
 		"NoBlock": {
 			reason: "The rates block is required in currency mode.",
@@ -151,26 +151,26 @@ func TestValidate(t *testing.T) {
 		},
 		"PercentWithInvalidRate": {
 			reason: "Rates are not parsed in percent mode.",
-			book:   PriceBook{Mode: "percent", Rates: &Rates{CPUHour: strings.Repeat("9", 30)}},
+			book:   PriceBook{Mode: "percent", Rates: Rates{FieldCPUHour: strings.Repeat("9", 30)}},
 		},
 		"TooLarge": {
 			reason: "The error names the field and the value.",
-			book:   PriceBook{Mode: Currency, Rates: &Rates{PVGbHour: "9223372036855"}},
+			book:   PriceBook{Mode: Currency, Rates: Rates{FieldPVGbHour: "9223372036855"}},
 			want:   want{Err: `rate "pvGbHour" ("9223372036855"): larger than 9223372036854.775807`},
 		},
 		"FirstFailureWins": {
 			reason: "ramGbHour is checked before gpuHour.",
-			book:   PriceBook{Mode: Currency, Rates: &Rates{GPUHour: "x", RAMGbHour: "y"}},
+			book:   PriceBook{Mode: Currency, Rates: Rates{FieldGPUHour: "x", FieldRAMGbHour: "y"}},
 			want:   want{Err: `rate "ramGbHour" ("y"): not a decimal number`},
 		},
 		"Rounded": {
 			reason: "Rounded rates are listed in field order.",
-			book:   PriceBook{Mode: Currency, Rates: &Rates{NetworkGiB: "0.0000019", PVGbHour: "0.0000004"}},
+			book:   PriceBook{Mode: Currency, Rates: Rates{FieldNetworkGiB: "0.0000019", FieldPVGbHour: "0.0000004"}},
 			want:   want{Note: `rate "pvGbHour" ("0.0000004") rounded to 0 micros; rate "networkGiB" ("0.0000019") rounded to 2 micros`},
 		},
 		"LongValue": {
 			reason: "A long value is truncated to fit in a condition.",
-			book:   PriceBook{Mode: Currency, Rates: &Rates{CPUHour: long}},
+			book:   PriceBook{Mode: Currency, Rates: Rates{FieldCPUHour: long}},
 			want:   want{Err: fmt.Sprintf("rate \"cpuHour\" (\"%s…\"): larger than 9223372036854.775807", long[:64])},
 		},
 	}
@@ -190,7 +190,7 @@ func TestValidate(t *testing.T) {
 }
 
 func TestParseKeepsUnsetApartFromZero(t *testing.T) {
-	got, _, err := Parse(Rates{CPUHour: "0", RAMGbHour: "0.0035"})
+	got, _, err := Parse(Rates{FieldCPUHour: "0", FieldRAMGbHour: "0.0035"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,7 +198,8 @@ func TestParseKeepsUnsetApartFromZero(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("Parse(...): -want +got:\n%s", diff)
 	}
-	if diff := cmp.Diff([]*money.Micros{new(money.Micros(0)), nil}, []*money.Micros{got.Micros(FieldCPUHour), got.Micros(FieldGPUHour)}); diff != "" {
-		t.Errorf("Micros(...): -want +got:\n%s", diff)
+	zero, zeroIsSet := got[FieldCPUHour]
+	if _, unsetIsSet := got[FieldGPUHour]; zero != 0 || !zeroIsSet || unsetIsSet {
+		t.Errorf("got %v, want a rate of zero for cpuHour and none for gpuHour", got)
 	}
 }

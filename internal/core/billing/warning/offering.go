@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
@@ -25,10 +26,10 @@ const (
 func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 	found := feePeriod(t.Fee)
 	book, active := pricing.ActivePriceBook(books)
-	rates := PricesOf(book).Rates
+	rates := book.Prices().Rates
 	metered := false
 	for _, item := range t.Items {
-		if field, ok := item.Meter.Field(); ok {
+		if field, ok := pricing.FieldOf(item.Meter); ok {
 			metered = true
 			found = append(found, margin(item, rates[field])...)
 		}
@@ -38,9 +39,9 @@ func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 			"subscriptionFee.currency is %s, but PriceBook %s prices usage in %s; status.costs adds both without conversion",
 			t.Fee.Currency, book.Key, book.Currency))
 	}
-	if t.ShareIdle && !slices.ContainsFunc(t.Items, func(i pricing.Item) bool { return i.Meter.Requestable() }) {
+	if t.ShareIdle && !slices.ContainsFunc(t.Items, func(i pricing.Item) bool { return meter.Lookup(i.Meter).Requestable }) {
 		found = append(found, newf(ReasonIdleWithoutMeter,
-			"shareIdle has no effect: idle cost is divided by billed quantity; add cpuHour, ramGbHour or gpuHour to resourcePricing"))
+			"shareIdle has no effect: idle cost is divided by billed quantity; add %s to resourcePricing", meter.Join(meter.Requestable(), "or")))
 	}
 	return found
 }

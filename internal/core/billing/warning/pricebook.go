@@ -14,10 +14,10 @@ func Rates(b pricing.PriceBook) []Warning {
 	}
 	var found []Warning
 	for _, f := range pricing.Fields() {
-		if f == pricing.FieldSpotCPUHour || f == pricing.FieldSpotRAMGbHour {
-			continue // Never charged, and passed to OpenCost unrounded.
+		if !f.Charged() {
+			continue // OpenCost gets it unrounded.
 		}
-		text := b.Rates.Of(f)
+		text := b.Rates[f]
 		if rate, err := pricing.ParseRate(text); err == nil && rate.Rounded && *rate.Micros == 0 {
 			found = append(found, newf(ReasonRateRoundedToZero, `rates.%s %s rounds to 0; the smallest rate that is charged is "0.000001"`, f, quote(text)))
 		}
@@ -25,24 +25,9 @@ func Rates(b pricing.PriceBook) []Warning {
 	return found
 }
 
-// Prices are the currency and rates of a PriceBook.
-type Prices struct {
-	Currency string
-	Rates    pricing.ParsedRates // Nil if the PriceBook has no usable rates.
-}
-
-// PricesOf parses the prices of a PriceBook.
-func PricesOf(b pricing.PriceBook) Prices {
-	p := Prices{Currency: b.Currency}
-	if b.Mode == pricing.Currency && b.Rates != nil {
-		p.Rates, _, _ = pricing.Parse(*b.Rates) // The Ready condition reports the error.
-	}
-	return p
-}
-
 // PricesChanged warns when the active currency changes, when a rate changes by a
 // factor of ten or more, and when a nonzero rate is removed.
-func PricesChanged(before, after Prices) []Warning {
+func PricesChanged(before, after pricing.Prices) []Warning {
 	var found []Warning
 	if before.Currency != after.Currency {
 		found = append(found, newf(ReasonCurrencyChanged,

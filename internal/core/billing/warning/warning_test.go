@@ -7,6 +7,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -94,7 +95,7 @@ func TestEdits(t *testing.T) {
 }
 
 func book(rate string) pricing.PriceBook {
-	return pricing.PriceBook{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: &pricing.Rates{PVGbHour: rate}}
+	return pricing.PriceBook{Active: true, Mode: pricing.Currency, Currency: "EUR", Rates: pricing.Rates{pricing.FieldPVGbHour: rate}}
 }
 
 // TestOffering uses a fee of 500.00, which is 720,000.00 a day if charged every
@@ -105,7 +106,7 @@ func TestOffering(t *testing.T) {
 		f := &pricing.Fee{Alignment: alignment, Period: period, PriceMicros: 500_000_000, Currency: currency}
 		return Offering(pricing.Terms{Fee: f, Items: items}, []pricing.PriceBook{book("1")})
 	}
-	storage := pricing.Item{Meter: pricing.MeterPVGbHour}
+	storage := pricing.Item{Meter: meter.PVGbHour}
 	factor := func(f int64, rate string) []Warning {
 		item := pricing.Item{Meter: storage.Meter, Margin: money.Margin{FactorMilli: &f}}
 		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.PriceBook{book(rate)})
@@ -132,7 +133,7 @@ func TestOffering(t *testing.T) {
 
 func TestPriceBook(t *testing.T) {
 	change := func(from, to string) []Warning {
-		return PricesChanged(PricesOf(book(from)), PricesOf(book(to)))
+		return PricesChanged(book(from).Prices(), book(to).Prices())
 	}
 	marker := func(v string) map[string]string { return map[string]string{"active": v} }
 	run(t, map[string]testCase{
@@ -148,7 +149,7 @@ func TestPriceBook(t *testing.T) {
 		"ToZero":             {change("31", "0"), ReasonLargeRateChange, "to 0.00 EUR"},
 		"StillZero":          {got: change("0", "0")},
 		"Unparsable":         {got: change("31", "99999999999999999999")},
-		"Currency":           {PricesChanged(Prices{Currency: "USD"}, Prices{Currency: "JPY"}), ReasonCurrencyChanged, "from USD to JPY"},
+		"Currency":           {PricesChanged(pricing.Prices{Currency: "USD"}, pricing.Prices{Currency: "JPY"}), ReasonCurrencyChanged, "from USD to JPY"},
 		"AnnotationValue":    {ActiveMarker("active", marker("True"), nil), ReasonActiveMarkerIgnored, `"True" is ignored`},
 		"Label":              {ActiveMarker("active", nil, marker("true")), ReasonActiveMarkerIgnored, "label active is ignored"},
 		"LabelAndAnnotation": {got: ActiveMarker("active", marker("true"), marker("true"))},
@@ -164,11 +165,11 @@ func TestLimitKeepsEveryReason(t *testing.T) {
 }
 
 func TestIdleWithoutMeter(t *testing.T) {
-	sharing := func(meter pricing.Meter) []Warning {
+	sharing := func(meter meter.Name) []Warning {
 		return Offering(pricing.Terms{ShareIdle: true, Items: []pricing.Item{{Meter: meter}}}, nil)
 	}
 	run(t, map[string]testCase{
-		"Memory":  {got: sharing(pricing.MeterRAMGbHour)},
-		"Volumes": {sharing(pricing.MeterPVGbHour), ReasonIdleWithoutMeter, "shareIdle has no effect"},
+		"Memory":  {got: sharing(meter.RAMGbHour)},
+		"Volumes": {sharing(meter.PVGbHour), ReasonIdleWithoutMeter, "shareIdle has no effect"},
 	})
 }

@@ -1,13 +1,8 @@
 // Display names. Values that this file does not know are shown as they are.
 
-export const METERS = new Map([
-  ['subscription', { name: 'Fee', unit: '× the fee' }],
-  ['cpuHour', { name: 'CPU', unit: 'core-hours' }],
-  ['ramGbHour', { name: 'Memory', unit: 'GiB-hours' }],
-  ['gpuHour', { name: 'GPU', unit: 'GPU-hours' }],
-  ['pvGbHour', { name: 'Storage', unit: 'GiB-hours' }],
-  ['networkGb', { name: 'Network', unit: 'GiB' }],
-]);
+import { METERS } from './meters.js';
+
+export { METERS };
 
 /** @param {string} text */
 export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);

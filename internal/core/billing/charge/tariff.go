@@ -1,0 +1,81 @@
+package charge
+
+import (
+	"math/big"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// A Tariff is a meter with the PriceBooks that price it. It caches the last unit price.
+type Tariff struct {
+	Meter
+
+	Books PriceBooks
+
+	cached   bool
+	bookID   int64
+	price    money.Micros // Zero without a rate.
+	currency string
+}
+
+func (t *Tariff) selectBook(id int64) (err error) {
+	if t.cached && t.bookID == id {
+		return nil
+	}
+	t.bookID, t.price, t.currency = id, 0, t.Books[id].Currency
+	if rate, rated := t.Books[id].Rates[t.Name]; rated {
+		t.price, err = t.Margin.Apply(rate)
+	}
+	t.cached = err == nil
+	return err
+}
+
+// Price calls add with the charge that [Bill.ClosedRows] gives for one meter, split as by
+// [Row.EachCurrency]. Usage without a rate costs nothing. It returns [money.ErrOverflow]
+// or the error of add.
+func (c *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string, amount money.Micros) error) error {
+	var only *tallyPart
+	for i := range t.parts {
+		switch p := &t.parts[i]; {
+		case p.meter != tariff.Name:
+		case only == nil:
+			only = p
+		default:
+			row, _, err := tariff.row(time.Time{}, c.usage(t, tariff.Name), tariff.Books)
+			if err != nil {
+				return err
+			}
+			return row.EachCurrency(add)
+		}
+	}
+	if only == nil {
+		return nil
+	}
+	if err := tariff.selectBook(only.bookID); err != nil {
+		return err
+	}
+	c.product.Mul(&only.sum.Int, c.factor.SetInt64(int64(tariff.price)))
+	// Two divisions by one machine word are faster than one by their product.
+	c.quotient.QuoRem(&c.product, c.pow10(only.sum.Digits), &c.remainder)
+	c.quotient.QuoRem(&c.quotient, c.divisor.SetInt64(only.divisor), &c.remainder)
+	amount, err := money.FromInt(&c.quotient)
+	if err != nil {
+		return err
+	}
+	return add(tariff.currency, amount)
+}
+
+// Quantity returns the quantity of the charge for one meter, at the precision of
+// [DecimalQuantity]. It omits usage without a rate.
+func (c *Accumulator) Quantity(t *Tally, tariff *Tariff) *big.Int {
+	sum, divisor := new(big.Int), big.NewInt(1) // A fraction that is not reduced.
+	for i := range t.parts {
+		if p := &t.parts[i]; p.meter == tariff.Name && tariff.Books.rated(Usage{Meter: p.meter, BookID: p.bookID}) {
+			denominator := c.denominator(p)
+			sum.Mul(sum, denominator).Add(sum, c.product.Mul(&p.sum.Int, divisor))
+			divisor.Mul(divisor, denominator)
+		}
+	}
+	return sum.Mul(sum, quantityScale).Quo(sum, divisor)
+}
