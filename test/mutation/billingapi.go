@@ -6,8 +6,8 @@ func billingAPIMutants() []mutant {
 		{
 			name: "a new namespace without Subscriptions sees its predecessor's bill",
 			file: "internal/billing/report/store.go",
-			old:  "append([]string{}, owned...)",
-			new:  "append([]string(nil), owned...)",
+			old:  "return snapshot, err",
+			new:  "snapshot.owned = append([]string(nil), snapshot.owned...)\n\treturn snapshot, err",
 			pkg:  "internal/billing/api",
 			run:  "TestReusedNamespaceName",
 		},

@@ -31,9 +31,9 @@ func statementMutants() []mutant {
 		},
 		{
 			name: "an adjustment misses a close that committed while it waited",
-			file: dir + "/transaction.go",
-			old:  "if visible != committed {",
-			new:  "if visible > committed {",
+			file: postgresDir + "/statements.go",
+			old:  "visible != committed {",
+			new:  "visible > committed {",
 			pkg:  dir,
 			run:  "TestCloseRacesAdjustAndClose",
 		},

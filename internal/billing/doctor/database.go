@@ -7,27 +7,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // maxUnclaimed is the share of a resource's usage that may belong to no Subscription
 // without a warning. Some is normal, because system workloads have no Subscription.
 const maxUnclaimed = 0.5
-
-// claimsSQL returns, per metered resource, the share of usage that belongs to no
-// Subscription, and whether some usage had no rate in the PriceBook.
-const claimsSQL = `
-SELECT meter, (sum(unclaimed) / sum(measured))::float8, sum(unrated) > 0
-  FROM usage_claims
- WHERE cluster_id = $1 AND aggregation = $2 AND hour >= $3
- GROUP BY meter
-HAVING sum(measured) > 0
- ORDER BY meter`
 
 func (c *checker) schema(context.Context) Check {
 	switch {
@@ -91,17 +80,18 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 }
 
 func (c *checker) unclaimedUsage(ctx context.Context) Check {
-	var (
-		meter           string
-		share, largest  float64
-		lacksRate       bool
-		shares, unrated []string
-	)
-	rows, _ := c.Store.Pool.Query(ctx, claimsSQL, c.Store.ClusterID, c.Store.Aggregation, c.Now.AddDate(0, 0, -7)) // ForEachRow returns the error.
-	_, err := pgx.ForEachRow(rows, []any{&meter, &share, &lacksRate}, func() error {
-		shares, largest = append(shares, fmt.Sprintf("%s %.0f%%", meter, 100*share)), max(largest, share)
-		if lacksRate {
-			unrated = append(unrated, meter)
+	type claim struct {
+		Meter     string
+		Share     float64
+		LacksRate bool
+	}
+	var largest float64
+	var shares, unrated []string
+	q := postgres.NewQuery("", sqlFile("claims"), c.Store.ClusterID, c.Store.Aggregation, c.Now.AddDate(0, 0, -7))
+	err := postgres.Each(ctx, c.Store.Pool, q, func(m *claim) error {
+		shares, largest = append(shares, fmt.Sprintf("%s %.0f%%", m.Meter, 100*m.Share)), max(largest, m.Share)
+		if m.LacksRate {
+			unrated = append(unrated, m.Meter)
 		}
 		return nil
 	})

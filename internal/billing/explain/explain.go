@@ -6,9 +6,10 @@ package explain
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -85,15 +86,8 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 
 // assumedCurrencies returns the currency in which fees without one were invoiced ("close
 // --assume-currency"), by the Unix time of their hour.
-func assumedCurrencies(ctx context.Context, s *report.Snapshot, uid string, p bill.Period) (currencies map[int64]string, err error) {
-	err = s.Tx.QueryRow(ctx, `SELECT json_object_agg(extract(epoch FROM c.window_start)::bigint, (`+report.AssumedCurrencySQL+`))
-		 FROM subscription_charges AS c
-		WHERE c.cluster_id = $1 AND c.subscription_uid = $2 AND c.window_start >= $3 AND c.window_start < $4 AND c.currency IS NULL`,
-		s.ClusterID, uid, p.From, p.To).Scan(&currencies)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read the assumed currencies: %w", err)
-	}
-	return currencies, nil
+func assumedCurrencies(ctx context.Context, s *report.Snapshot, uid string, p bill.Period) (map[int64]string, error) {
+	return postgres.One[map[int64]string](ctx, s.Tx, s.Query("the assumed currencies", sqlFile("assumed_currencies"), pgx.NamedArgs{"uid": uid, "from": p.From, "to": p.To}))
 }
 
 func (r *Report) addCharge(explained audit.ExplainedCharge) error {

@@ -2,7 +2,6 @@ package export
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,18 +11,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
-)
-
-var (
-	//go:embed sql/closed_hours.sql
-	closedHoursSQL string
-	//go:embed sql/open_hours.sql
-	openHoursSQL string
-	//go:embed sql/bases.sql
-	basesSQL string
 )
 
 // A selection holds which hours of which Subscriptions a month's export covers. For a
@@ -75,17 +66,16 @@ func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) 
 }
 
 func readBases(ctx context.Context, snap *report.Snapshot) (map[sku]pricing.Basis, error) {
-	var (
-		key   sku
-		basis string
-	)
+	type row struct {
+		OfferingUID string
+		Meter       meter.Name
+		Basis       pricing.Basis
+	}
 	bases := map[sku]pricing.Basis{}
-	rows, _ := snap.Tx.Query(ctx, basesSQL, snap.ClusterID) // ForEachRow returns the error.
-	_, err := pgx.ForEachRow(rows, []any{&key.offeringUID, &key.meter, &basis}, func() error {
-		bases[key] = pricing.Basis(basis)
+	return bases, postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sqlFile("bases"), snap.ClusterID), func(r *row) error {
+		bases[sku{r.OfferingUID, r.Meter}] = r.Basis
 		return nil
 	})
-	return bases, err
 }
 
 func monthArgs(snap *report.Snapshot, month bill.Period) pgx.NamedArgs {
@@ -95,32 +85,32 @@ func monthArgs(snap *report.Snapshot, month bill.Period) pgx.NamedArgs {
 }
 
 func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
+	type closing struct {
+		Issuer          string
+		AssumedCurrency *string
+	}
+	type issued struct {
+		Serial                                    int64
+		Number, Namespace, NamespaceUID, Currency string
+	}
 	args := monthArgs(snap, month)
-	err := snap.Tx.QueryRow(ctx, "SELECT issuer, assumed_currency FROM billing_periods WHERE cluster_id = @cluster_id AND period = @from", args).
-		Scan(&s.issuer, &s.assumedCurrency)
+	c, err := postgres.One[closing](ctx, snap.Tx, postgres.NewQuery("", "SELECT issuer, assumed_currency FROM billing_periods WHERE cluster_id = @cluster_id AND period = @from", args))
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil // The month had no entries and was closed with a later one.
 	}
 	if err != nil {
 		return err
 	}
-	var (
-		serial int64
-		number string
-		a      account
-	)
-	rows, _ := snap.Tx.Query(ctx, `
-		SELECT serial, number, namespace, coalesce(namespace_uid::text, ''), currency
-		  FROM statements
-		 WHERE cluster_id = @cluster_id AND period = @from AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))`, args)
-	_, err = pgx.ForEachRow(rows, []any{&serial, &number, &a.namespace, &a.namespaceUID, &a.currency}, func() error {
-		s.accounts[serial], s.numbers[a] = a, number
+	s.issuer, s.assumedCurrency = c.Issuer, c.AssumedCurrency
+	err = postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sqlFile("statements"), args), func(r *issued) error {
+		a := account{r.Namespace, r.NamespaceUID, r.Currency}
+		s.accounts[r.Serial], s.numbers[a] = a, r.Number
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return s.readHours(ctx, snap, closedHoursSQL, args)
+	return s.readHours(ctx, snap, sqlFile("closed_hours"), args)
 }
 
 // readOpen selects what invoicing the month now would bill, including late hours: those
@@ -135,20 +125,14 @@ func (s *selection) readOpen(ctx context.Context, snap *report.Snapshot, month b
 	}
 	args := monthArgs(snap, month)
 	args["late_uids"], args["late_first"] = late.UIDs, late.First
-	return s.readHours(ctx, snap, openHoursSQL, args)
+	return s.readHours(ctx, snap, sqlFile("open_hours"), args)
 }
 
 func (s *selection) readHours(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) error {
-	var (
-		uid, namespaceUID string
-		first, last       time.Time
-	)
-	rows, _ := snap.Tx.Query(ctx, sql, args) // ForEachRow returns the error.
-	_, err := pgx.ForEachRow(rows, []any{&uid, &namespaceUID, &first, &last}, func() error {
+	return postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sql, args), func(c *postgres.Cutoff) error {
 		h := &s.hours
-		h.UIDs, h.First, h.Last = append(h.UIDs, uid), append(h.First, first), append(h.Last, last)
-		s.namespaceUIDs[uid] = namespaceUID
+		h.UIDs, h.First, h.Last = append(h.UIDs, c.UID), append(h.First, c.FirstHour), append(h.Last, c.LastHour)
+		s.namespaceUIDs[c.UID] = c.NamespaceUID
 		return nil
 	})
-	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -25,7 +26,7 @@ const (
 
 // A cluster has no row in cluster_ids if its identity is unknown.
 const clustersSQL = `
-SELECT cluster_id, coalesce(identity, '')
+SELECT cluster_id AS id, cluster_id AS name, $1::text AS server, coalesce(identity, '') AS identity
   FROM cluster_ids
   FULL JOIN (SELECT cluster_id FROM subscriptions GROUP BY cluster_id) AS charged USING (cluster_id)`
 
@@ -54,8 +55,7 @@ func (h Hub) read(ctx context.Context, read func(pgx.Tx) error) error {
 }
 
 func readClusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
-	rows, _ := tx.Query(ctx, "SELECT name, schema_version FROM finops_hub.servers ORDER BY name") // CollectRows returns the error.
-	servers, err := pgx.CollectRows(rows, pgx.RowToStructByPos[server])
+	servers, err := postgres.All[server](ctx, tx, postgres.NewQuery("", "SELECT name, schema_version FROM finops_hub.servers ORDER BY name"))
 	if isUndefined(err) || err == nil && len(servers) == 0 {
 		return nil, errors.New(`the database is not a hub, or has no servers: check POSTGRES_CONNECTION_STRING, or run "kubectl finops fleet add"`)
 	}
@@ -95,13 +95,7 @@ func (s server) clusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
 	if err := s.checkVersion(ctx, tx); err != nil {
 		return nil, err
 	}
-	rows, _ := tx.Query(ctx, clustersSQL) // CollectRows returns the error.
-	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (Cluster, error) {
-		c := Cluster{Server: s.Name}
-		err := row.Scan(&c.ID, &c.Identity)
-		c.Name = c.ID
-		return c, err
-	})
+	return postgres.All[Cluster](ctx, tx, postgres.NewQuery("", clustersSQL, s.Name))
 }
 
 // choose returns the clusters with the given IDs or ID@SERVER names, or all without names.

@@ -2,42 +2,12 @@ package report
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
-
-// monthTotalsSQL sums the same charges and adjustments (credits and corrections) as
-// Snapshot.Entries, in one query. Charges without a single currency (NULL or XXX) are
-// read a second time, to split them by the PriceBooks that priced them.
-var monthTotalsSQL = `
-WITH adjusted AS (
-    SELECT subscription_uid AS uid, currency, amount_micros AS amount
-      FROM adjustments
-     WHERE cluster_id = @cluster_id AND billing_period = @from
-), charged AS (
-    SELECT subscription_uid AS uid, nullif(currency, 'XXX') AS currency, sum(amount_micros) AS amount
-      FROM subscription_charges
-     WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to
-       AND subscription_uid IN (SELECT unnest(@uids::text[])::uuid UNION ALL SELECT uid FROM adjusted)
-     GROUP BY 1, subscription_charges.currency
-), entries AS (
-    SELECT uid, currency::text, amount FROM adjusted
-     UNION ALL
-    SELECT uid, coalesce(currency, 'XXX'), amount FROM charged WHERE currency IS NOT NULL OR amount = 0
-     UNION ALL
-    SELECT c.subscription_uid, coalesce(part.currency, (` + AssumedCurrencySQL + `), 'XXX'), part.amount_micros
-      FROM subscription_charges AS c CROSS JOIN LATERAL (` + ChargePartsSQL + `) AS part
-     WHERE c.cluster_id = @cluster_id AND c.window_start >= @from AND c.window_start < @to
-       AND c.subscription_uid = ANY (ARRAY(SELECT uid FROM charged WHERE currency IS NULL AND amount <> 0))
-       AND nullif(c.currency, 'XXX') IS NULL AND c.amount_micros <> 0
-)
-SELECT uid::text, currency, CASE WHEN abs(sum(amount)) < 2::numeric ^ 63 THEN sum(amount)::bigint END
-  FROM entries
- GROUP BY uid, currency`
 
 // A MonthTotal is the sum of one Subscription's charges and adjustments in one currency.
 type MonthTotal struct {
@@ -49,12 +19,6 @@ type MonthTotal struct {
 // MonthTotals returns the totals of a month, including zero ones, for the given
 // Subscriptions and for all that have an adjustment in it. It runs one statement.
 func MonthTotals(ctx context.Context, db postgres.DB, clusterID string, month bill.Period, uids []string) ([]MonthTotal, error) {
-	rows, _ := db.Query(ctx, monthTotalsSQL, pgx.StrictNamedArgs{ // CollectRows returns the error.
-		"cluster_id": clusterID, "from": month.From, "to": month.To, "uids": uids,
-	})
-	totals, err := pgx.CollectRows(rows, pgx.RowToStructByPos[MonthTotal])
-	if err != nil {
-		return nil, fmt.Errorf("cannot add up the totals of %s: %w", month, err)
-	}
-	return totals, nil
+	return postgres.All[MonthTotal](ctx, db, postgres.NewQuery("add up the totals of "+month.String(), sqlFile("month_totals"),
+		pgx.StrictNamedArgs{"cluster_id": clusterID, "from": month.From, "to": month.To, "uids": uids}))
 }

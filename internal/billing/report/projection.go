@@ -3,37 +3,17 @@ package report
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
-
-//go:embed sql/forecast_terms.sql
-var forecastTermsSQL string
-
-const sampledChargesSQL = `
- WHERE c.cluster_id = @cluster_id AND c.subscription_uid = sample.uid AND c.window_start >= sample.first AND c.window_start < sample.until
-   AND c.charge_source <> 'subscription'`
-
-// sampleSumsSQL sums each Subscription's usage charges over its own range of hours. Only
-// a sum without a currency is read again, to split it by PriceBook.
-var sampleSumsSQL = `
-SELECT sample.position - 1, whole.meter, coalesce(whole.currency, split.currency), coalesce(split.amount, whole.amount)::bigint
-  FROM unnest(@uids::uuid[], @from::timestamptz[], @to::timestamptz[]) WITH ORDINALITY AS sample (uid, first, until, position)
- CROSS JOIN LATERAL (SELECT c.charge_source AS meter, nullif(c.currency, 'XXX')::text AS currency, sum(c.amount_micros) AS amount
-                       FROM subscription_charges AS c` + sampledChargesSQL + `
-                      GROUP BY 1, 2) AS whole
-  LEFT JOIN LATERAL (SELECT coalesce(part.currency, 'XXX') AS currency, sum(part.amount_micros) AS amount
-                       FROM subscription_charges AS c CROSS JOIN LATERAL (` + ChargePartsSQL + `) AS part` + sampledChargesSQL + `
-                        AND whole.currency IS NULL AND c.charge_source = whole.meter AND nullif(c.currency, 'XXX') IS NULL
-                      GROUP BY 1) AS split ON true`
 
 // A chargeable is an activated Subscription that has not been released.
 type chargeable struct {
@@ -51,6 +31,12 @@ type recordedFee struct {
 	PriceMicros   money.Micros   `json:"priceMicros"`
 }
 
+// recordedBudget is a Subscription's budget as stored in its spec.
+type recordedBudget struct {
+	AmountMicros int64  `json:"amountMicros"`
+	Currency     string `json:"currency"`
+}
+
 // project returns the expected entries of the hours that are not final.
 func (c chargeable) project(month bill.Period, byDay bool) ([]bill.Entry, error) {
 	entries, err := c.Project(month, byDay)
@@ -63,39 +49,37 @@ func (c chargeable) project(month bill.Period, byDay bool) ([]bill.Entry, error)
 // chargeables returns the selected Subscriptions that can still be charged, with their
 // recent usage.
 func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
-	args := pgx.NamedArgs{"cluster_id": r.snapshot.ClusterID, "uids": r.uids}
-	all, err := collect(ctx, r.snapshot, "the terms of the Subscriptions", forecastTermsSQL, args, r.scanChargeable)
+	type row struct {
+		tick.ActivePeriod
+
+		ID          int64
+		FinalEnd    time.Time
+		Fee         *recordedFee
+		FeeCurrency string
+		Budget      *recordedBudget
+		SharesIdle  bool
+	}
+	var all []chargeable
+	q := r.snapshot.Query("the terms of the Subscriptions", sqlFile("forecast_terms"), pgx.NamedArgs{"uids": r.uids})
+	err := postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
+		c := chargeable{sharesIdle: s.SharesIdle}
+		c.Version, c.Active, c.FinalEnd, c.FeeCurrency = r.versions[s.ID], s.ActivePeriod, s.FinalEnd, s.FeeCurrency
+		if s.Budget != nil {
+			c.budget = &bill.Budget{Amount: bill.Micros(s.Budget.AmountMicros), Currency: s.Budget.Currency}
+		}
+		if s.Fee != nil {
+			var terms tick.Terms
+			if terms, c.err = tick.ParseTerms(s.Fee.TickAlignment, s.Fee.Period, s.Fee.PriceMicros, 0); c.err == nil {
+				c.Fee = &terms
+			}
+		}
+		all = append(all, c)
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
 	return all, r.readSamples(ctx, all)
-}
-
-func (r *entryReader) scanChargeable(row pgx.CollectableRow) (c chargeable, err error) {
-	var (
-		version               int64
-		deactivated, finalEnd *time.Time
-		fee                   *recordedFee
-		budget                *struct {
-			AmountMicros int64  `json:"amountMicros"`
-			Currency     string `json:"currency"`
-		}
-	)
-	if err := row.Scan(&version, &c.Active.ActivatedAt, &deactivated, &finalEnd, &fee, &c.FeeCurrency, &budget, &c.sharesIdle); err != nil {
-		return c, err
-	}
-	c.Version = r.versions[version]
-	c.Active.DeactivatedAt, c.FinalEnd = *cmp.Or(deactivated, &time.Time{}), *cmp.Or(finalEnd, &time.Time{})
-	if budget != nil {
-		c.budget = &bill.Budget{Amount: bill.Micros(budget.AmountMicros), Currency: budget.Currency}
-	}
-	if fee != nil {
-		var terms tick.Terms
-		if terms, c.err = tick.ParseTerms(fee.TickAlignment, fee.Period, fee.PriceMicros, 0); c.err == nil {
-			c.Fee = &terms
-		}
-	}
-	return c, nil
 }
 
 // readSamples sets the usage of each Subscription that has enough final hours.
@@ -111,19 +95,17 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 			sampled, uids, from, to = append(sampled, &all[i]), append(uids, all[i].Version.UID), append(from, sample.From), append(to, sample.To)
 		}
 	}
-	var (
-		index, amount int64
-		source        forecast.Source
-	)
-	args := pgx.NamedArgs{"cluster_id": r.snapshot.ClusterID, "uids": uids, "from": from, "to": to}
-	rows, _ := r.snapshot.Tx.Query(ctx, sampleSumsSQL, args) // ForEachRow returns the error.
-	_, err := pgx.ForEachRow(rows, []any{&index, &source.Meter, &source.Currency, &amount}, func() error {
-		sum, err := money.Sum(money.Micros(sampled[index].Usage[source]), money.Micros(amount))
-		sampled[index].Usage[source] = bill.Micros(sum)
+	type row struct {
+		forecast.Source
+
+		Index  int
+		Amount money.Micros
+	}
+	q := postgres.NewQuery("add up the recent usage", sqlFile("sample_sums"), pgx.NamedArgs{"cluster_id": r.snapshot.ClusterID, "uids": uids, "from": from, "to": to})
+	return postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
+		usage := sampled[s.Index].Usage
+		sum, err := money.Sum(money.Micros(usage[s.Source]), s.Amount)
+		usage[s.Source] = bill.Micros(sum)
 		return err
 	})
-	if err != nil {
-		return fmt.Errorf("cannot add up the recent usage: %w", err)
-	}
-	return nil
 }

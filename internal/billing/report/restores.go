@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/jackc/pgx/v5"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
 // Restores maps the uid of each Subscription that was restored from a backup to the
@@ -16,12 +16,11 @@ func (r Restores) Original(uid string) string { return cmp.Or(r[uid], uid) }
 
 // Restores returns the restores of the whole cluster, whatever the scope.
 func (s *Snapshot) Restores(ctx context.Context) (Restores, error) {
-	rows, err := collect(ctx, s, "the restored Subscriptions",
-		"SELECT uid::text, original_uid::text FROM subscription_restores WHERE cluster_id = @cluster_id",
-		s.Args(), pgx.RowToStructByPos[struct{ UID, Original string }])
+	rows, err := postgres.All[struct{ UID, OriginalUID string }](ctx, s.Tx, s.Query("the restored Subscriptions",
+		"SELECT uid::text, original_uid::text FROM subscription_restores WHERE cluster_id = @cluster_id", nil))
 	restores := make(Restores, len(rows))
 	for _, row := range rows {
-		restores[row.UID] = row.Original
+		restores[row.UID] = row.OriginalUID
 	}
 	return restores, err
 }

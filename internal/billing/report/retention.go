@@ -2,16 +2,13 @@ package report
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
-
-//go:embed sql/dropped.sql
-var droppedSQL string
 
 // RequireRetained returns a *bill.RefusalError if retention has dropped charges of
 // the period, which would otherwise read as zero.
@@ -25,9 +22,7 @@ func (s *Snapshot) RequireAllocations(ctx context.Context, p bill.Period) error 
 }
 
 func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {
-	args := s.Args()
-	args["from"], args["to"], args["parent"] = p.From, p.To, table
-	gaps, err := collect(ctx, s, "the partitions", droppedSQL, args, pgx.RowToStructByPos[bill.Period])
+	gaps, err := postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
 	if err != nil {
 		return err
 	}

@@ -3,8 +3,7 @@ package report
 import (
 	"context"
 
-	"github.com/jackc/pgx/v5"
-
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 )
 
@@ -16,7 +15,7 @@ SELECT enforce_allow_override, detect_parent_cycles, target_kinds, target_same_n
 // Rules returns the controller flags that affect when Subscriptions end, such as
 // --detect-parent-cycles. It returns false if the controller has not stored them yet.
 func (s *Snapshot) Rules(ctx context.Context) (gate.Rules, bool, error) {
-	rows, err := collect(ctx, s, "the controller's rules", rulesSQL, s.Args(), pgx.RowToStructByName[gate.Rules])
+	rows, err := postgres.All[gate.Rules](ctx, s.Tx, s.Query("the controller's rules", rulesSQL, nil))
 	if len(rows) == 0 {
 		return gate.Rules{}, false, err
 	}

@@ -5,9 +5,9 @@ package report
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -15,9 +15,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
-
-//go:embed sql/owned.sql
-var ownedSQL string
 
 // ErrNotFound is returned for an object that does not exist or is out of scope.
 var ErrNotFound = errors.New("not found")
@@ -95,9 +92,8 @@ func (s *Store) Within(ctx context.Context, tx pgx.Tx, scope Scope) (*Snapshot, 
 	if scope.NamespaceUIDs == nil {
 		return snapshot, nil
 	}
-	owned, err := collect(ctx, snapshot, "the namespaces' Subscriptions", ownedSQL,
-		pgx.NamedArgs{"cluster_id": s.ClusterID, "namespace_uids": scope.NamespaceUIDs}, pgx.RowTo[string])
-	snapshot.owned = append([]string{}, owned...) // Nil would select all.
+	var err error // All does not return nil, which would select all Subscriptions.
+	snapshot.owned, err = postgres.All[string](ctx, tx, snapshot.Query("the namespaces' Subscriptions", sqlFile("owned"), pgx.NamedArgs{"namespace_uids": scope.NamespaceUIDs}))
 	return snapshot, err
 }
 
@@ -116,12 +112,10 @@ func (s *Snapshot) Args() pgx.NamedArgs {
 	return pgx.NamedArgs{"cluster_id": s.ClusterID, "namespaces": s.Scope.Namespaces, "owned": s.owned}
 }
 
-// collect runs a query and scans its rows. what names them in errors.
-func collect[T any](ctx context.Context, s *Snapshot, what, sql string, args pgx.NamedArgs, scan pgx.RowToFunc[T]) ([]T, error) {
-	rows, _ := s.Tx.Query(ctx, sql, args) // CollectRows returns the error.
-	all, err := pgx.CollectRows(rows, scan)
-	if err != nil {
-		return nil, fmt.Errorf("cannot read %s: %w", what, err)
-	}
-	return all, nil
+// Query returns a query with the parameters of Args in addition to args. what names the
+// rows in errors.
+func (s *Snapshot) Query(what, sql string, args pgx.NamedArgs) postgres.Query {
+	all := s.Args()
+	maps.Copy(all, args)
+	return postgres.NewQuery("read "+what, sql, all)
 }

@@ -2,28 +2,19 @@ package report
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-)
-
-var (
-	//go:embed sql/holders.sql
-	holdersSQL string
-	//go:embed sql/subscriptions.sql
-	subscriptionsSQL string
-	//go:embed sql/versions.sql
-	versionsSQL string
 )
 
 // A Match is the Subscription that a uid or name refers to.
 type Match struct {
 	UID, Namespace, Name string // UID is the one it is billed under.
 	VersionID            int64  // Its newest version.
-	Holders              int    `db:"-"` // How many Subscriptions have had the name; 1 for a uid.
+	Holders              int    // How many Subscriptions have had the name; 1 for a uid.
 }
 
 // Resolve finds a Subscription by uid, or the newest holder of NAMESPACE/NAME. The uid
@@ -34,9 +25,7 @@ func (s *Snapshot) Resolve(ctx context.Context, subscription string) (Match, err
 	if err != nil {
 		return Match{}, err
 	}
-	args := s.Args()
-	args["uid"], args["namespace"], args["name"] = ref.UID, ref.Namespace, ref.Name
-	holders, err := collect(ctx, s, "the Subscription", holdersSQL, args, pgx.RowToStructByPos[Match])
+	holders, err := postgres.All[Match](ctx, s.Tx, s.Query("the Subscription", sqlFile("holders"), pgx.NamedArgs{"uid": ref.UID, "namespace": ref.Namespace, "name": ref.Name}))
 	if err != nil {
 		return Match{}, err
 	}
@@ -51,7 +40,7 @@ func (s *Snapshot) Resolve(ctx context.Context, subscription string) (Match, err
 // every Subscription if the argument is empty. It includes deleted ones and does not
 // descend through one that is out of scope. Its errors are those of Resolve.
 func (s *Snapshot) Subtree(ctx context.Context, subscription string) ([]bill.Subscription, error) {
-	all, err := collect(ctx, s, "the Subscriptions", subscriptionsSQL, s.Args(), pgx.RowToStructByPos[bill.Subscription])
+	all, err := postgres.All[bill.Subscription](ctx, s.Tx, s.Query("the Subscriptions", sqlFile("subscriptions"), nil))
 	if err != nil {
 		return nil, err
 	}
@@ -84,14 +73,18 @@ func uidsOf(subscriptions []bill.Subscription) []string {
 // Versions returns the Subscription versions in scope by id, with the labels that
 // keys refer to.
 func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bill.Version, error) {
-	args := s.Args()
-	args["labels"], args["namespace_labels"] = bill.LabelNames(keys, bill.ByLabel), bill.LabelNames(keys, bill.ByNamespaceLabel)
+	type row struct {
+		bill.Version
+
+		ID int64
+	}
 	versions := map[int64]*bill.Version{}
-	_, err := collect(ctx, s, "the Subscription versions", versionsSQL, args, func(row pgx.CollectableRow) (id int64, err error) {
-		v := bill.Version{Cluster: s.ClusterID}
-		err = row.Scan(&id, &v.UID, &v.Namespace, &v.Name, &v.Tenant, &v.Offering, &v.Labels, &v.NamespaceLabels)
-		versions[id] = &v
-		return id, err
+	q := s.Query("the Subscription versions", sqlFile("versions"), pgx.NamedArgs{
+		"labels": bill.LabelNames(keys, bill.ByLabel), "namespace_labels": bill.LabelNames(keys, bill.ByNamespaceLabel),
 	})
-	return versions, err
+	return versions, postgres.Each(ctx, s.Tx, q, func(r *row) error {
+		r.Cluster = s.ClusterID
+		versions[r.ID] = new(r.Version)
+		return nil
+	})
 }

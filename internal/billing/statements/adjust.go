@@ -3,7 +3,6 @@ package statements
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,9 +16,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
-
-//go:embed sql/currencies.sql
-var currenciesSQL string
 
 // An AdjustRequest is a credit or correction for one Subscription.
 type AdjustRequest struct {
@@ -68,19 +64,19 @@ type adjusting struct {
 	warnings []string
 }
 
-func (q *adjusting) repeats(ctx context.Context, snap *report.Snapshot, stored []Adjustment) (bool, error) {
+func (q *adjusting) repeats(ctx context.Context, snap *report.Snapshot, stored []statement.Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
 		a.Amount == q.Amount && a.Currency == q.Currency && string(a.Meter) == q.Meter, err
 }
 
-func (q *adjusting) prepare(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error) {
+func (q *adjusting) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
 	match, err := resolveUnique(ctx, snap, q.Subscription)
 	if err != nil {
 		return nil, err
 	}
-	currencies, err := query(ctx, snap, "the currencies", currenciesSQL, pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace}, pgx.RowTo[string])
+	currencies, err := query[string](ctx, snap, "the currencies", sqlFile("currencies"), pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace})
 	if err != nil {
 		return nil, err
 	}
@@ -94,13 +90,13 @@ func (q *adjusting) prepare(ctx context.Context, snap *report.Snapshot) ([]Adjus
 	if err := q.checkActivation(ctx, snap, match.UID); err != nil {
 		return nil, err
 	}
-	return []Adjustment{{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: q.Currency, Amount: q.Amount}}, nil
+	return []statement.Adjustment{{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: q.Currency, Amount: q.Amount}}, nil
 }
 
 // checkActivation warns of a month before the activation, which is usually a mistyped year.
 func (q *adjusting) checkActivation(ctx context.Context, snap *report.Snapshot, uid string) error {
 	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
-	later, err := query(ctx, snap, "the activation", sql, pgx.NamedArgs{"uid": uid, "to": q.Month.To}, pgx.RowTo[time.Time])
+	later, err := query[time.Time](ctx, snap, "the activation", sql, pgx.NamedArgs{"uid": uid, "to": q.Month.To})
 	if len(later) > 0 {
 		q.warnings = []string{fmt.Sprintf("--period %s is before %s was activated, in %s", q.Month, q.Subscription, bill.MonthOf(later[0]))}
 	}

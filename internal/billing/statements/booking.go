@@ -3,7 +3,6 @@ package statements
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -23,28 +23,6 @@ const (
 	ReasonAmbiguousName    = "AmbiguousName"
 	ReasonCurrencyMismatch = "CurrencyMismatch"
 )
-
-//go:embed sql/adjustments.sql
-var adjustmentsSQL string
-
-// An Adjustment is a signed amount that is billed in addition to the charges.
-type Adjustment struct {
-	ID            string             `json:"id"`
-	Kind          statement.Kind     `json:"kind"`
-	UID           string             `json:"uid"`
-	Namespace     string             `json:"namespace"`
-	Name          string             `json:"name"`
-	Meter         statement.Optional `json:"meter"`
-	Period        string             `json:"period"`        // The month concerned.
-	BillingPeriod string             `json:"billingPeriod"` // The month whose statement carries it.
-	Currency      string             `json:"currency"`
-	Amount        bill.Micros        `json:"amountMicros"`
-	Reason        string             `json:"reason"`
-	Reverses      statement.Optional `json:"reverses"`
-	CreatedAt     *time.Time         `json:"createdAt"` // Unset in a preview, like DatabaseRole.
-	DatabaseRole  statement.Optional `json:"databaseRole"`
-	VersionID     int64              `json:"-"`
-}
 
 // A Booking holds the arguments shared by all requests that store (book) adjustments:
 // Adjust for a credit or correction, Reverse to undo one, and Rerate to reprice a month.
@@ -71,8 +49,8 @@ func (b Booking) checkMonth(month bill.Period) error {
 // A BookingResult holds the rows of one id. Created is false for a repeated request,
 // a dry run, and a re-rating that changes nothing.
 type BookingResult struct {
-	Created     bool         `json:"created"`
-	Adjustments []Adjustment `json:"adjustments"`
+	Created     bool                   `json:"created"`
+	Adjustments []statement.Adjustment `json:"adjustments"`
 
 	Warnings []string `json:"-"`
 }
@@ -80,10 +58,10 @@ type BookingResult struct {
 // An operation is one way to book adjustments.
 type operation interface {
 	// repeats reports whether the same request created the rows that have its id.
-	repeats(ctx context.Context, snap *report.Snapshot, stored []Adjustment) (bool, error)
+	repeats(ctx context.Context, snap *report.Snapshot, stored []statement.Adjustment) (bool, error)
 
 	// prepare returns the new rows, without the fields that Booking.complete sets.
-	prepare(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error)
+	prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error)
 }
 
 // book stores the rows of an operation, unless its id is already in use.
@@ -114,7 +92,7 @@ func (b Booking) book(ctx context.Context, store *report.Store, op operation) (B
 	return result, nil
 }
 
-func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op operation, stored []Adjustment) error {
+func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op operation, stored []statement.Adjustment) error {
 	first := stored[0]
 	if same, err := op.repeats(ctx, snap, stored); err != nil || same && first.Reason == b.Reason {
 		return err
@@ -126,12 +104,12 @@ func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op op
 
 // complete sets the id, the reason, the billing period and the Subscription's newest
 // version. It returns report.ErrNotFound for a Subscription that is out of scope.
-func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []Adjustment) error {
+func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []statement.Adjustment) error {
 	history, err := readClosings(ctx, snap)
 	if err != nil {
 		return err
 	}
-	month := history.billingMonth(monthNamed(rows[0].Period))
+	month := history.billingMonth(bill.MonthNamed(rows[0].Period))
 	if err := snap.RequireRetained(ctx, month); err != nil {
 		return err
 	}
@@ -151,7 +129,7 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []Adj
 		}
 		a.Namespace, a.Name = versions[a.VersionID].Namespace, versions[a.VersionID].Name
 	}
-	slices.SortFunc(rows, func(x, y Adjustment) int {
+	slices.SortFunc(rows, func(x, y statement.Adjustment) int {
 		return cmp.Or(cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name), cmp.Compare(x.UID, y.UID),
 			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency))
 	})
@@ -159,35 +137,21 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []Adj
 }
 
 // store inserts rows and returns them as stored.
-func (b Booking) store(ctx context.Context, snap *report.Snapshot, rows []Adjustment) ([]Adjustment, error) {
-	if err := insertAdjustments(ctx, snap, rows, b.Now); err != nil {
+func (b Booking) store(ctx context.Context, snap *report.Snapshot, rows []statement.Adjustment) ([]statement.Adjustment, error) {
+	if err := postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, rows, b.Now); err != nil {
 		return nil, err
 	}
 	return adjustmentsWithID(ctx, snap, b.ID)
 }
 
-// insertAdjustments inserts the rows of one id.
-func insertAdjustments(ctx context.Context, snap *report.Snapshot, rows []Adjustment, now time.Time) error {
-	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
-		"currency amount_micros reason reverses created_at"
-	values := make([][]any, len(rows))
-	for i, a := range rows {
-		values[i] = []any{
-			snap.ClusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), a.VersionID, nullable(a.Meter), monthNamed(a.Period).From,
-			monthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
-		}
-	}
-	return insert(ctx, snap, "adjustments", columns, values...)
-}
-
-func adjustmentsWithID(ctx context.Context, snap *report.Snapshot, id string) ([]Adjustment, error) {
+func adjustmentsWithID(ctx context.Context, snap *report.Snapshot, id string) ([]statement.Adjustment, error) {
 	return readAdjustments(ctx, snap, "a.id = @id", pgx.NamedArgs{"id": id})
 }
 
-func adjustmentsBilledIn(ctx context.Context, snap *report.Snapshot, p bill.Period) ([]Adjustment, error) {
+func adjustmentsBilledIn(ctx context.Context, snap *report.Snapshot, p bill.Period) ([]statement.Adjustment, error) {
 	return readAdjustments(ctx, snap, "a.billing_period >= @from AND a.billing_period < @to", pgx.NamedArgs{"from": p.From, "to": p.To})
 }
 
-func readAdjustments(ctx context.Context, snap *report.Snapshot, condition string, args pgx.NamedArgs) ([]Adjustment, error) {
-	return query(ctx, snap, "the adjustments", adjustmentsSQL+" AND "+condition+" ORDER BY a.id, a.item", args, pgx.RowToStructByPos[Adjustment])
+func readAdjustments(ctx context.Context, snap *report.Snapshot, condition string, args pgx.NamedArgs) ([]statement.Adjustment, error) {
+	return query[statement.Adjustment](ctx, snap, "the adjustments", sqlFile("adjustments")+" AND "+condition+" ORDER BY a.id, a.item", args)
 }

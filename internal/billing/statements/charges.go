@@ -2,9 +2,7 @@ package statements
 
 import (
 	"context"
-	_ "embed"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,16 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-)
-
-var (
-	//go:embed sql/sum_month.sql
-	sumMonthSQL string
-	//go:embed sql/sum_hours.sql
-	sumHoursTemplate string
-	sumHoursSQL      = strings.Replace(sumHoursTemplate, "{charge_parts}", report.ChargePartsSQL, 1)
-	//go:embed sql/late_hours.sql
-	lateHoursSQL string
 )
 
 // A chargeSum adds up charge rows of one month that agree in the first five fields.
@@ -44,7 +32,7 @@ func isProvisional(c chargeSum) bool { return !c.Final }
 
 // sumMonth returns a month's charges, both final and provisional (still changeable).
 func sumMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
-	sums, err := query(ctx, snap, "the charges", sumMonthSQL, pgx.NamedArgs{"from": month.From, "to": month.To}, pgx.RowToStructByPos[chargeSum])
+	sums, err := query[chargeSum](ctx, snap, "the charges", sqlFile("sum_month"), pgx.NamedArgs{"from": month.From, "to": month.To})
 	if err != nil {
 		return nil, err
 	}
@@ -63,12 +51,12 @@ func sumHours(ctx context.Context, snap *report.Snapshot, within spans, onlySpli
 	}
 	h := within.columns()
 	args := pgx.NamedArgs{"uids": h.UIDs, "first": h.First, "last": h.Last, "only_split": onlySplit}
-	return query(ctx, snap, "the charges", sumHoursSQL, args, pgx.RowToStructByPos[chargeSum])
+	return query[chargeSum](ctx, snap, "the charges", sqlFile("sum_hours"), args)
 }
 
 // sumLate returns the charges of earlier months that are on no invoice yet.
 func sumLate(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
-	late, err := readSpans(ctx, snap, lateHoursSQL, pgx.NamedArgs{"before": month.From})
+	late, err := readSpans(ctx, snap, sqlFile("late_hours"), pgx.NamedArgs{"before": month.From})
 	if err != nil {
 		return nil, err
 	}
@@ -105,6 +93,6 @@ func LateHours(ctx context.Context, snap *report.Snapshot, month bill.Period) (H
 	if earlier, err := earlierOpenMonths(ctx, snap, history, month); err != nil || len(earlier) > 0 {
 		return Hours{}, err
 	}
-	late, err := readSpans(ctx, snap, lateHoursSQL, pgx.NamedArgs{"before": month.From})
+	late, err := readSpans(ctx, snap, sqlFile("late_hours"), pgx.NamedArgs{"before": month.From})
 	return late.columns(), err
 }

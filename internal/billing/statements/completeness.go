@@ -3,7 +3,6 @@ package statements
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"maps"
 	"slices"
 	"strings"
@@ -22,9 +21,6 @@ import (
 // ReasonNoUsage is a warning: a Subscription pays for usage in hours that OpenCost
 // reported as empty, or that precede the first collection.
 const ReasonNoUsage = "NoUsage"
-
-//go:embed sql/ledger_states.sql
-var ledgerStatesSQL string
 
 // checkCompleteness prevents invoicing the month while charges or usage are missing,
 // doubled or provisional (still changeable). It adds each problem to d as a blocker,
@@ -110,16 +106,19 @@ func (d *draft) checkProvisional(unbilled []chargeSum) map[string]bool {
 	return reported
 }
 
+// A ledgerState is a row of ledger_states.sql.
+type ledgerState struct {
+	Hour  time.Time
+	State string
+}
+
 // checkUsage reports gaps in the usage data, merging adjacent hours with the same
 // problem. findings holds those of package audit, which ignores a stopped collector while
 // no Subscription pays for usage. checkUsage therefore also reads the ledger, the
 // collection state of each hour.
 func (d *draft) checkUsage(ctx context.Context, snap *report.Snapshot, findings map[time.Time]audit.Kind) error {
-	ledger, err := query(ctx, snap, "the collected hours", ledgerStatesSQL,
-		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation}, pgx.RowToStructByPos[struct {
-			Hour  time.Time
-			State string
-		}])
+	ledger, err := query[ledgerState](ctx, snap, "the collected hours", sqlFile("ledger_states"),
+		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation})
 	if err != nil {
 		return err
 	}

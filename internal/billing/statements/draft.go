@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -73,51 +74,23 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 
 // issue numbers the statements in place, continuing after lastSerial, and stores the draft.
 func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int64) error {
-	cluster, period, closedAt := snap.ClusterID, d.Month.From, d.Now.UTC().Truncate(time.Second)
-	headers, cutoffs := make([][]any, 0, len(d.statements)), make([][]any, 0, len(d.cutoffs))
-	var lines [][]any
+	c := postgres.Closing{
+		Month: d.Month.From, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
+		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,
+	}
 	for i := range d.statements {
 		s := &d.statements[i]
 		s.Serial = lastSerial + int64(i) + 1
-		s.Number, s.ClosedAt = statement.Optional(statement.Number(cluster, s.Serial)), &closedAt
-		headers = append(headers, []any{
-			cluster, s.Serial, string(s.Number), period, s.Namespace, binaryUID(s.NamespaceUID), s.Currency, int64(s.Exact), int64(s.Rounded), s.Digits,
-		})
-		for _, l := range s.Lines {
-			lines = append(lines, []any{
-				cluster, s.Serial, l.Position, monthNamed(l.Period).From, binaryUID(l.UID), l.VersionID, l.Name, l.Offering,
-				string(l.Kind), nullable(l.Meter), nullable(l.AdjustmentID), int64(l.Exact), int64(l.Rounded),
-			})
-		}
+		s.Number, s.ClosedAt = statement.Optional(statement.Number(snap.ClusterID, s.Serial)), &c.ClosedAt
 	}
 	for uid, billed := range d.cutoffs {
-		cutoffs = append(cutoffs, []any{cluster, period, binaryUID(uid), binaryUID(d.namespaceUIDs[uid]), billed.first, billed.last})
+		c.Cutoffs = append(c.Cutoffs, postgres.Cutoff{UID: uid, NamespaceUID: string(d.namespaceUIDs[uid]), FirstHour: billed.first, LastHour: billed.last})
 	}
-	var idleHoursMissing *int
 	if d.idle != nil {
-		idleHoursMissing = &d.idle.missingHours
+		c.IdleHoursMissing = &d.idle.missingHours
 	}
-	flags := []any{
-		cluster, period, closedAt, d.Issuer, d.Grace, nullable(d.AssumeCurrency), append([]string{}, d.Allow...), d.warnings,
-		len(d.statements), statement.FormatVersion, idleHoursMissing,
+	if err := postgres.AddClosing(ctx, snap.Tx, snap.ClusterID, c); err != nil || d.idle == nil {
+		return err
 	}
-
-	for _, t := range []struct {
-		table, columns string
-		rows           [][]any
-	}{
-		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version idle_hours_missing", [][]any{flags}},
-		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
-		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits", headers},
-		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +
-			"kind meter adjustment_id exact_micros amount_micros", lines},
-	} {
-		if err := insert(ctx, snap, t.table, t.columns, t.rows...); err != nil {
-			return err
-		}
-	}
-	if d.idle == nil {
-		return nil
-	}
-	return d.idle.store(ctx, snap, d.Month, closedAt)
+	return d.idle.store(ctx, snap, d.Month, c.ClosedAt)
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -25,18 +23,18 @@ func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error
 		return directory{}, err
 	}
 	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}}
-	bound, err := query(ctx, snap, "the namespace uids",
+	bound, err := query[struct{ SubscriptionUID, NamespaceUID string }](ctx, snap, "the namespace uids",
 		"SELECT subscription_uid::text, namespace_uid::text FROM subscription_namespaces WHERE cluster_id = @cluster_id",
-		nil, pgx.RowToStructByPos[struct{ Subscription, Namespace string }])
+		nil)
 	for _, b := range bound {
-		d.namespaceUIDs[b.Subscription] = statement.Optional(b.Namespace)
+		d.namespaceUIDs[b.SubscriptionUID] = statement.Optional(b.NamespaceUID)
 	}
 	return d, err
 }
 
 // entries converts charges and adjustments (credits and corrections) into the input for
 // invoice lines. Charges without a currency get assumedCurrency, or bill.UnknownCurrency.
-func (d directory) entries(charges []chargeSum, adjustments []Adjustment, assumedCurrency string) []statement.Entry {
+func (d directory) entries(charges []chargeSum, adjustments []statement.Adjustment, assumedCurrency string) []statement.Entry {
 	all := make([]statement.Entry, 0, len(charges)+len(adjustments))
 	add := func(versionID int64, key statement.LineKey, currency string, amount money.Micros) {
 		v := d.versions[versionID]

@@ -40,7 +40,7 @@ type IdleCost struct {
 // An idleSharing is what a close stores about idle cost.
 type idleSharing struct {
 	pools        []idle.Pool
-	shares       []Adjustment
+	shares       []statement.Adjustment
 	missingHours int
 }
 
@@ -64,7 +64,7 @@ func billedQuantities(ctx context.Context, m postgres.IdleMonth, cutoffs spans) 
 
 // shareIdle sets d.idle and returns its adjustments, if a Subscription shares idle cost in
 // the month. The cut-offs and the directory must be set.
-func (d *draft) shareIdle(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error) {
+func (d *draft) shareIdle(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
 	m := idleMonth(snap, d.Month)
 	quantities, err := billedQuantities(ctx, m, d.cutoffs)
 	if err != nil || !idle.AnySharing(quantities) {
@@ -82,7 +82,7 @@ func (d *draft) shareIdle(ctx context.Context, snap *report.Snapshot) ([]Adjustm
 	shares, err := idle.Shares(pools, quantities)
 	d.idle = &idleSharing{pools: pools, missingHours: len(missing)}
 	for _, s := range shares {
-		d.idle.shares = append(d.idle.shares, Adjustment{
+		d.idle.shares = append(d.idle.shares, statement.Adjustment{
 			ID: idle.ID(d.Month), Kind: statement.Idle, UID: s.UID, VersionID: s.VersionID, Meter: statement.Optional(s.Meter),
 			Period: d.Month.String(), BillingPeriod: d.Month.String(), Currency: s.Currency, Amount: bill.Micros(s.Amount),
 			Reason: "Share of idle " + string(s.Meter) + " capacity",
@@ -96,14 +96,14 @@ func (s *idleSharing) store(ctx context.Context, snap *report.Snapshot, month bi
 	if err := idleMonth(snap, month).StorePools(ctx, s.pools); err != nil || len(s.shares) == 0 {
 		return err
 	}
-	return insertAdjustments(ctx, snap, s.shares, now)
+	return postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, s.shares, now)
 }
 
 // storedIdleReport returns the report of a closed month, or nil if it has none.
 func storedIdleReport(ctx context.Context, snap *report.Snapshot, month bill.Period) (*IdleReport, error) {
-	missing, err := query(ctx, snap, "the close",
+	missing, err := query[int](ctx, snap, "the close",
 		"SELECT idle_hours_missing FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period AND idle_hours_missing IS NOT NULL",
-		pgx.NamedArgs{"period": month.From}, pgx.RowTo[int])
+		pgx.NamedArgs{"period": month.From})
 	if err != nil || len(missing) == 0 {
 		return nil, err
 	}

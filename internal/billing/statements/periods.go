@@ -2,7 +2,6 @@ package statements
 
 import (
 	"context"
-	_ "embed"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -10,9 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
-
-//go:embed sql/open_months.sql
-var openMonthsSQL string
 
 // A closing records that a month was closed, that is, invoiced. It is a row of
 // billing_periods.
@@ -28,9 +24,9 @@ type closing struct {
 type closings []closing
 
 func readClosings(ctx context.Context, snap *report.Snapshot) (closings, error) {
-	return query(ctx, snap, "the closed months", `
-		SELECT period, issuer, coalesce(assumed_currency, ''), statement_count, format_version
-		  FROM billing_periods WHERE cluster_id = @cluster_id ORDER BY period`, nil, pgx.RowToStructByPos[closing])
+	return query[closing](ctx, snap, "the closed months", `
+		SELECT period, issuer, coalesce(assumed_currency, '') AS assumed_currency, statement_count AS statements, format_version
+		  FROM billing_periods WHERE cluster_id = @cluster_id ORDER BY period`, nil)
 }
 
 // last returns the latest closed month, or the zero Period.
@@ -81,11 +77,5 @@ func Issuer(ctx context.Context, snap *report.Snapshot) (string, error) {
 
 // earlierOpenMonths returns the starts of the months that must be closed before month.
 func earlierOpenMonths(ctx context.Context, snap *report.Snapshot, history closings, month bill.Period) ([]time.Time, error) {
-	return query(ctx, snap, "the open months", openMonthsSQL, pgx.NamedArgs{"from": history.last().To, "to": month.From}, pgx.RowTo[time.Time])
-}
-
-// monthNamed reverses bill.Period.String for a month that this package formatted.
-func monthNamed(name string) bill.Period {
-	start, _ := time.Parse("2006-01", name)
-	return bill.MonthOf(start)
+	return query[time.Time](ctx, snap, "the open months", sqlFile("open_months"), pgx.NamedArgs{"from": history.last().To, "to": month.From})
 }

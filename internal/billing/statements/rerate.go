@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -66,11 +66,11 @@ type rerating struct {
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
-func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []Adjustment) (bool, error) {
-	roots, err := query(ctx, snap, "the re-rating", `
+func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []statement.Adjustment) (bool, error) {
+	roots, err := query[string](ctx, snap, "the re-rating", `
 		SELECT coalesce(subscription_uid::text, '') FROM reratings
 		 WHERE cluster_id = @cluster_id AND id = @id AND period = @period AND namespaces = @selected AND prices = @prices::text::jsonb`,
-		pgx.NamedArgs{"id": r.ID, "period": r.Month.From, "selected": r.namespaces, "prices": r.pricesJSON}, pgx.RowTo[string])
+		pgx.NamedArgs{"id": r.ID, "period": r.Month.From, "selected": r.namespaces, "prices": r.pricesJSON})
 	if err != nil || len(roots) == 0 {
 		return false, err
 	}
@@ -80,7 +80,7 @@ func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []Adjus
 	return refersTo(ctx, snap, r.Subscription, roots[0])
 }
 
-func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []Adjustment, err error) {
+func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []statement.Adjustment, err error) {
 	var root report.Match
 	if r.Subscription != "" {
 		if root, err = resolveUnique(ctx, snap, r.Subscription); err != nil {
@@ -110,18 +110,18 @@ func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []A
 	if err := r.check(rows); err != nil || len(rows) == 0 || r.DryRun {
 		return rows, err
 	}
-	return rows, insert(ctx, snap, "reratings", "cluster_id id period subscription_uid namespaces reason prices created_at",
-		[]any{snap.ClusterID, r.ID, r.Month.From, binaryUID(root.UID), r.namespaces, r.Reason, r.pricesJSON, r.Now.Truncate(time.Second)})
+	request := postgres.Rerating{ID: r.ID, Reason: r.Reason, PricesJSON: r.pricesJSON, Month: r.Month.From, RootUID: root.UID, Namespaces: r.namespaces}
+	return rows, postgres.AddRerating(ctx, snap.Tx, snap.ClusterID, request, r.Now)
 }
 
 const selectedSQL = "(@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))"
 
 // warnIfIncomplete warns if more hours of the month will become final at the old prices.
 func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot, selection pgx.NamedArgs) error {
-	provisional, err := query(ctx, snap, "the provisional charges", `
+	provisional, err := query[bool](ctx, snap, "the provisional charges", `
 		SELECT true FROM subscription_charges
 		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized AND `+selectedSQL+" LIMIT 1",
-		selection, pgx.RowTo[bool])
+		selection)
 	if len(provisional) > 0 || r.Now.Before(r.Month.To) {
 		r.warnings = append(r.warnings, fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Month))
 	}
@@ -129,7 +129,7 @@ func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot, 
 }
 
 // differences returns what remains of the price changes after the earlier re-ratings.
-func (r *rerating) differences(changes []bill.DiffItem, earlier []Adjustment) ([]Adjustment, error) {
+func (r *rerating) differences(changes []bill.DiffItem, earlier []statement.Adjustment) ([]statement.Adjustment, error) {
 	type key struct{ uid, meter string }
 	due, repriced := map[key]bill.Sums{}, map[key]bool{}
 	for _, item := range changes {
@@ -145,11 +145,11 @@ func (r *rerating) differences(changes []bill.DiffItem, earlier []Adjustment) ([
 		due[k] = sums
 	}
 
-	var rows []Adjustment
+	var rows []statement.Adjustment
 	undoes := false
 	for k, sums := range due {
 		for currency, amount := range sums {
-			rows = append(rows, Adjustment{
+			rows = append(rows, statement.Adjustment{
 				Kind: statement.Rerate, UID: k.uid, Meter: statement.Optional(k.meter), Period: r.Month.String(), Currency: currency, Amount: amount,
 			})
 			undoes = undoes || !repriced[k]
@@ -162,7 +162,7 @@ func (r *rerating) differences(changes []bill.DiffItem, earlier []Adjustment) ([
 }
 
 // check rejects amounts without a currency or above the limit.
-func (r *rerating) check(rows []Adjustment) error {
+func (r *rerating) check(rows []statement.Adjustment) error {
 	var blockers []bill.Blocker
 	for _, a := range rows {
 		if !statement.Within(a.Amount, r.MaxAmount) {

@@ -2,7 +2,6 @@ package statements
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 
@@ -13,9 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
-
-//go:embed sql/later_reratings.sql
-var laterReratingsSQL string
 
 // A ReverseRequest undoes an earlier adjustment, such as a credit, by booking the
 // opposite amount.
@@ -52,11 +48,11 @@ type reversal struct {
 	warnings []string
 }
 
-func (q *reversal) repeats(_ context.Context, _ *report.Snapshot, stored []Adjustment) (bool, error) {
+func (q *reversal) repeats(_ context.Context, _ *report.Snapshot, stored []statement.Adjustment) (bool, error) {
 	return string(stored[0].Reverses) == q.Reverses, nil
 }
 
-func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]Adjustment, error) {
+func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
 	rows, err := readAdjustments(ctx, snap, "@id IN (a.id, a.reverses)", pgx.NamedArgs{"id": q.Reverses})
 	if err != nil {
 		return nil, err
@@ -66,13 +62,13 @@ func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]Adjust
 	}
 	for i, a := range rows {
 		if a.ID != q.Reverses {
-			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "Adjustment " + a.ID + " has already reversed it."})
+			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "statement.Adjustment " + a.ID + " has already reversed it."})
 		}
-		rows[i] = Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
+		rows[i] = statement.Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
 	}
 	// A price correction (re-rating) stores only the difference from earlier ones, so
 	// reversing an earlier one makes it wrong.
-	later, err := query(ctx, snap, "the later re-ratings", laterReratingsSQL, pgx.NamedArgs{"id": q.Reverses}, pgx.RowTo[string])
+	later, err := query[string](ctx, snap, "the later re-ratings", sqlFile("later_reratings"), pgx.NamedArgs{"id": q.Reverses})
 	for _, id := range later {
 		q.warnings = append(q.warnings, fmt.Sprintf(
 			"re-rating %s was computed on top of %s, so the total will match neither; reverse it too, or run rerate with the intended prices", id, q.Reverses))

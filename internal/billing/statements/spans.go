@@ -49,16 +49,13 @@ func spansOf(sums []chargeSum, selected func(chargeSum) bool) spans {
 	return all
 }
 
-// readSpans runs a query whose columns are a uid, a first hour and a last hour.
+// readSpans runs a query whose columns are uid, first_hour and last_hour.
 func readSpans(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
 	all := spans{}
-	_, err := query(ctx, snap, "the cut-offs", sql, args, func(row pgx.CollectableRow) (uid string, err error) {
-		var s span
-		err = row.Scan(&uid, &s.first, &s.last)
-		all[uid] = s
-		return uid, err
+	return all, postgres.Each(ctx, snap.Tx, snap.Query("the cut-offs", sql, args), func(c *postgres.Cutoff) error {
+		all[c.UID] = span{first: c.FirstHour, last: c.LastHour}
+		return nil
 	})
-	return all, err
 }
 
 func (s spans) columns() Hours {

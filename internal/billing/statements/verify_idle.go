@@ -14,9 +14,9 @@ import (
 
 // checkIdle recomputes the idle shares from the pools that the close stored and from the
 // charges within its cut-offs. dropped is the result of readCharges.
-func (c closeCheck) checkIdle(ctx context.Context, snap *report.Snapshot, cutoffs spans, adjustments []Adjustment, dropped func(statement.LineKey) bool) error {
+func (c closeCheck) checkIdle(ctx context.Context, snap *report.Snapshot, cutoffs spans, adjustments []statement.Adjustment, dropped func(statement.LineKey) bool) error {
 	m := idleMonth(snap, c.month)
-	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a Adjustment) bool { return a.ID != idle.ID(c.month) })
+	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a statement.Adjustment) bool { return a.ID != idle.ID(c.month) })
 	quantities, err := billedQuantities(ctx, m, cutoffs)
 	if err != nil || len(quantities) == 0 && len(booked) == 0 {
 		return err

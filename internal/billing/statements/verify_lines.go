@@ -3,7 +3,6 @@ package statements
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -13,9 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
-
-//go:embed sql/covered_hours.sql
-var coveredHoursSQL string
 
 // A lineID identifies an invoice line within a closed month. It omits the namespace uid,
 // which may have been recorded after the month was closed.
@@ -29,7 +25,7 @@ type lineID struct {
 // charges or adjustment behind it. A line may exceed them if retention deleted some.
 func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, stored []statement.Statement) error {
 	cutoffs, err := readSpans(ctx, snap,
-		"SELECT subscription_uid::text, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
+		"SELECT subscription_uid::text AS uid, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
 		pgx.NamedArgs{"period": c.Period})
 	if err != nil {
 		return err
@@ -78,7 +74,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 // the oldest ones. It looks at rows, not partitions, because a late charge can recreate a
 // dropped partition.
 func (c closeCheck) readCharges(ctx context.Context, snap *report.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
-	covered, err := readSpans(ctx, snap, coveredHoursSQL, pgx.NamedArgs{"period": c.Period, "uid": c.uid})
+	covered, err := readSpans(ctx, snap, sqlFile("covered_hours"), pgx.NamedArgs{"period": c.Period, "uid": c.uid})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -3,7 +3,6 @@ package whatif
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"maps"
 	"reflect"
 	"slices"
@@ -20,9 +19,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
-
-//go:embed sql/versions.sql
-var versionsSQL string
 
 // A side selects the original or the proposed prices.
 type side int
@@ -183,7 +179,7 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, key
 		Released, Superseded bool
 	}
 	byUID := make(map[string]*subscription, len(properties))
-	q := postgres.NewQuery("read the Subscriptions", versionsSQL, pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "uids": c.uids})
+	q := postgres.NewQuery("read the Subscriptions", sqlFile("versions"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "uids": c.uids})
 	return postgres.Each(ctx, s.Tx, q, func(r *row) error {
 		p := properties[r.ID]
 		if p == nil { // Just added, and visible only if the caller's transaction is READ COMMITTED.

@@ -3,7 +3,6 @@ package whatif
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 	"time"
@@ -16,13 +15,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-)
-
-var (
-	//go:embed sql/charges.sql
-	chargesSQL string
-	//go:embed sql/charges_without_currency.sql
-	chargesWithoutCurrencySQL string
 )
 
 // A repricer recomputes stored charges at proposed prices, for one Compute call. As a
@@ -82,9 +74,9 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 		s.stored, s.lines = s.stored[:0], s.lines[:0]
 		clear(s.pendingChanges)
 	}
-	skipped, err := r.readCharges(ctx, chargesSQL, p, uids)
+	skipped, err := r.readCharges(ctx, sqlFile("charges"), p, uids)
 	if err == nil && skipped {
-		_, err = r.readCharges(ctx, chargesWithoutCurrencySQL, p, uids)
+		_, err = r.readCharges(ctx, sqlFile("charges_without_currency"), p, uids)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the charges of %s: %w", p, err)
@@ -114,15 +106,17 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 // readCharges adds the stored charges to their Subscriptions. It reports whether it
 // skipped any because they have no currency.
 func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, uids []string) (skipped bool, err error) {
-	var (
-		versionID, offeringID int64
-		hours                 storedRange
-		sum                   charge.Row
-		details               *charge.Details
-	)
-	rows, _ := r.snapshot.Tx.Query(ctx, sql, pgx.StrictNamedArgs{"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids})
-	_, err = pgx.ForEachRow(rows, []any{&versionID, &offeringID, (*string)(&sum.Source), &sum.Currency, &hours.first, &hours.last, (*int64)(&sum.Amount), &details}, func() error {
-		if hours.version, hours.offering = r.versions[versionID], r.offerings[offeringID]; hours.version == nil || hours.offering == nil {
+	type row struct {
+		charge.Row
+		postgres.Versions
+
+		First, Last int64
+		Details     *charge.Details
+	}
+	args := pgx.StrictNamedArgs{"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids}
+	err = postgres.Each(ctx, r.snapshot.Tx, postgres.NewQuery("", sql, args), func(c *row) error {
+		sum, hours := c.Row, storedRange{first: c.First, last: c.Last}
+		if hours.version, hours.offering = r.versions[c.SubscriptionVersionID], r.offerings[c.OfferingVersionID]; hours.version == nil || hours.offering == nil {
 			return errors.New("a charge run has just added a version; try again")
 		}
 		if sum.Currency == "" {
@@ -133,7 +127,7 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 			r.charged[sum.Source] = true
 		}
 		sum.Source, sum.Currency = meter.Name(r.intern(string(sum.Source))), r.intern(sum.Currency)
-		sum.Details = *cmp.Or(details, &charge.Details{})
+		sum.Details = *cmp.Or(c.Details, &charge.Details{})
 		return hours.version.subscription.addStored(hours, sum)
 	})
 	return skipped, err

@@ -1,5 +1,5 @@
 -- The hours that a close billed for each Subscription in scope.
-SELECT subscription_uid::text, coalesce(namespace_uid::text, ''), first_hour, last_hour
+SELECT subscription_uid::text AS uid, coalesce(namespace_uid::text, '') AS namespace_uid, first_hour, last_hour
   FROM billing_cutoffs
  WHERE cluster_id = @cluster_id AND period = @from AND (@owned::uuid[] IS NULL OR subscription_uid = ANY (@owned))
    AND (@namespaces::text[] IS NULL

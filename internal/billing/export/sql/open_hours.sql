@@ -1,7 +1,7 @@
 -- The hours that a close would bill for each Subscription in scope: the month, and unbilled hours before it.
 SELECT uid::text,
-       coalesce((SELECT namespace_uid::text FROM subscription_namespaces WHERE cluster_id = @cluster_id AND subscription_uid = uid), ''),
-       coalesce(late.first_hour, @from), @to::timestamptz - interval '1 hour'
+       coalesce((SELECT namespace_uid::text FROM subscription_namespaces WHERE cluster_id = @cluster_id AND subscription_uid = uid), '') AS namespace_uid,
+       coalesce(late.first_hour, @from) AS first_hour, @to::timestamptz - interval '1 hour' AS last_hour
   FROM (SELECT DISTINCT uid
           FROM subscriptions
          WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))

@@ -29,7 +29,7 @@ WITH billed AS NOT MATERIALIZED (
             WHERE NOT replaced
             UNION ALL
            SELECT part.*
-             FROM subscription_charges AS c CROSS JOIN LATERAL ({{parts}}) AS part
+             FROM subscription_charges AS c CROSS JOIN LATERAL ({{charge_parts}}) AS part
             WHERE replaced AND c.cluster_id = @cluster_id AND c.subscription_uid = s.uid
               AND c.window_start >= @from AND c.window_start < @to
               AND c.window_start BETWEEN greatest(s.first_hour, b.first_hour) AND least(s.last_hour, b.last_hour)
@@ -43,7 +43,7 @@ WITH billed AS NOT MATERIALIZED (
       FROM billed AS b
      CROSS JOIN LATERAL (
            SELECT date_trunc(@unit, c.window_start), c.subscription_version_id, c.offering_version_id, c.charge_source, c.finalized, part.*
-             FROM subscription_charges AS c CROSS JOIN LATERAL ({{parts}}) AS part
+             FROM subscription_charges AS c CROSS JOIN LATERAL ({{charge_parts}}) AS part
             WHERE c.cluster_id = @cluster_id AND c.subscription_uid = b.uid
               AND c.window_start BETWEEN b.first_hour AND b.last_hour AND c.window_start < @from
            OFFSET 0) AS late
@@ -73,12 +73,13 @@ WITH billed AS NOT MATERIALIZED (
      WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[]) AND (@owned::uuid[] IS NULL OR subscription_uid = ANY (@owned))
 )
 SELECT CASE WHEN coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') <> 'XXX' THEN c.uid END AS uid, NULL AS record,
-       c.subscription_version_id, o.uid, c.start, c.charge_source, coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX'),
-       coalesce(c.unit_price_micros, 0), c.amount_micros, trunc(coalesce(c.quantity, 0) * 1e12)::text, NOT c.finalized
+       c.subscription_version_id AS version, o.uid AS offering, c.start, c.charge_source AS meter,
+       coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') AS currency, coalesce(c.unit_price_micros, 0) AS unit_price,
+       c.amount_micros AS amount, trunc(coalesce(c.quantity, 0) * 1e12)::text AS quantity_digits, NOT c.finalized AS provisional
   FROM charges AS c
   JOIN offerings AS o ON o.cluster_id = @cluster_id AND o.id = c.offering_version_id
  WHERE (c.finalized OR @provisional::boolean) AND (c.currency <> 'XXX' OR c.amount_micros <> 0)
  UNION ALL
-SELECT uid, record::text, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
+SELECT uid, record::text, 0, NULL, NULL, '', '', 0, 0, '', false
   FROM records
  ORDER BY 1 NULLS FIRST

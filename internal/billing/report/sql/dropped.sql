@@ -9,7 +9,7 @@ WITH kept AS (
      WHERE w.cluster_id = @cluster_id
 )
 -- No partition covers the gap. A closing fee can lie after every watermark, so a gap below all partitions counts too.
-SELECT lower(gap), upper(gap)
+SELECT lower(gap) AS "from", upper(gap) AS "to"
   FROM kept, unnest(tstzmultirange(tstzrange(@from, @to)) - kept.spans) AS gap
  WHERE EXISTS (SELECT FROM charged WHERE activated_at < upper(gap) AND (finalized_through >= lower(gap) OR gap << kept.spans))
 UNION ALL

@@ -1,15 +1,15 @@
 -- The Subscriptions that can still be charged, with their fee, budget and progress.
-SELECT s.id, s.activated_at, s.deactivated_at, w.finalized_through + '1 hour',
+SELECT s.id, s.activated_at, s.deactivated_at, w.finalized_through + '1 hour' AS final_end,
        -- A final row after the watermark is a closing fee, after which nothing is due.
-       CASE WHEN (latest.finalized AND latest.window_start > w.finalized_through) IS NOT TRUE THEN o.fee END,
+       CASE WHEN (latest.finalized AND latest.window_start > w.finalized_through) IS NOT TRUE THEN o.fee END AS fee,
        coalesce(o.fee ->> 'currency', latest.currency,
                 (SELECT b.currency
                    FROM current_pricebooks AS c
                    JOIN pricebooks AS b ON b.cluster_id = c.cluster_id AND b.id = c.pricebook_id
                   WHERE c.cluster_id = @cluster_id AND latest.window_start IS NULL
                   ORDER BY c.since DESC, b.id DESC
-                  LIMIT 1), 'XXX'),
-       s.spec -> 'budget', o.shares_idle IS TRUE
+                  LIMIT 1), 'XXX') AS fee_currency,
+       s.spec -> 'budget' AS budget, o.shares_idle IS TRUE AS shares_idle
   FROM (SELECT max(id) AS id
           FROM subscriptions
          WHERE cluster_id = @cluster_id AND (@uids::uuid[] IS NULL OR uid = ANY (@uids))

@@ -1,5 +1,5 @@
 -- The Subscriptions in scope with a name or uid, the most recently created first.
-SELECT s.uid::text, s.namespace, s.name, max(s.id)
+SELECT s.uid::text, s.namespace, s.name, max(s.id) AS version_id
   FROM subscriptions AS s
  WHERE s.cluster_id = @cluster_id
    AND (@namespaces::text[] IS NULL OR s.namespace = ANY (@namespaces))

@@ -1,7 +1,7 @@
 -- Every Subscription in scope. Its parent is the first one recorded from activation on, so an orphan keeps its place.
-SELECT s.uid::text, s.namespace, s.name, s.offering_namespace || '/' || s.offering_name,
-       coalesce(restored.original_uid, linked.parent_uid)::text, 0 AS depth,
-       CASE WHEN s.deleted_at IS NOT NULL THEN 'released' WHEN s.deactivated_at IS NOT NULL THEN 'ended' ELSE 'active' END
+SELECT s.uid::text, s.namespace, s.name, s.offering_namespace || '/' || s.offering_name AS offering,
+       coalesce(restored.original_uid, linked.parent_uid)::text AS parent_uid,
+       CASE WHEN s.deleted_at IS NOT NULL THEN 'released' WHEN s.deactivated_at IS NOT NULL THEN 'ended' ELSE 'active' END AS state
   FROM (SELECT max(id) AS newest, min(id) FILTER (WHERE activated_at IS NOT NULL AND parent_uid IS NOT NULL) AS linked
           FROM subscriptions
          WHERE cluster_id = @cluster_id AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces))

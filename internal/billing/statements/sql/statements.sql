@@ -1,5 +1,6 @@
-SELECT s.serial, s.number, to_char(s.period, 'YYYY-MM'), p.closed_at, p.issuer, s.namespace, coalesce(s.namespace_uid::text, ''),
-       s.currency, s.exact_micros, s.total_micros, s.minor_digits
+SELECT s.serial, s.number, to_char(s.period, 'YYYY-MM') AS period, p.closed_at, p.issuer, s.namespace,
+       coalesce(s.namespace_uid::text, '') AS namespace_uid, s.currency, s.exact_micros AS exact, s.total_micros AS rounded,
+       s.minor_digits AS digits
   FROM statements AS s
   JOIN billing_periods AS p USING (cluster_id, period)
  WHERE s.cluster_id = @cluster_id

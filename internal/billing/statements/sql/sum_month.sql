@@ -1,7 +1,7 @@
 -- The charges of a month in one scan. The uid is joined afterwards: grouping by it too inflates the planner's estimate
 -- of the groups, which rules out parallel aggregation.
-SELECT v.uid::text, c.subscription_version_id, c.charge_source, coalesce(c.currency, ''), c.finalized,
-       c.amount::bigint, c.first_hour, c.last_hour, c.row_count
+SELECT v.uid::text, c.subscription_version_id AS version_id, c.charge_source AS meter, coalesce(c.currency, '') AS currency,
+       c.finalized AS final, c.amount::bigint, c.first_hour AS first, c.last_hour AS last, c.row_count AS rows
   FROM (SELECT subscription_version_id, charge_source, currency, finalized, sum(amount_micros) AS amount,
                min(window_start) AS first_hour, max(window_start) AS last_hour, count(*) AS row_count
           FROM subscription_charges

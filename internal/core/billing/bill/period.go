@@ -26,6 +26,12 @@ func MonthOf(t time.Time) Period {
 	return Period{From: from, To: from.AddDate(0, 1, 0)}
 }
 
+// MonthNamed reverses [Period.String] for a month. The name must be valid.
+func MonthNamed(name string) Period {
+	start, _ := time.Parse("2006-01", name)
+	return MonthOf(start)
+}
+
 // ParsePeriod parses 2027-01, 2027-01-15, 2027-01-15T09 or last-month, which is
 // relative to now. It returns an *InputError for anything else.
 func ParsePeriod(text string, now time.Time) (Period, error) {

@@ -1,3 +1,6 @@
+-- A lateral subquery over a row c of subscription_charges. It is slow, so apply it only to rows without a currency (a
+-- fee without an active PriceBook, or usage priced in several) or, if unit prices matter, to rows with details.books.
+--
 -- A charge that several PriceBooks priced has one part per PriceBook: quantity times price, rounded down, with the rest
 -- in the last. Any other charge is its own only part. The code XXX means no currency.
 SELECT nullif(c.currency, 'XXX')::text AS currency, c.amount_micros, c.quantity, c.unit_price_micros

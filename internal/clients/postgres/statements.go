@@ -1,0 +1,148 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// ErrStaleSnapshot means that the transaction must be started again.
+var ErrStaleSnapshot = errors.New("the previous holder of the billing lock committed after the snapshot was taken")
+
+// LockBilling takes the lock that closes and adjustments share until tx ends. PostgreSQL
+// takes the snapshot of tx before the wait, so LockBilling compares it with a second
+// connection and may return [ErrStaleSnapshot]. A session lock would avoid that, but is
+// unsafe behind a transaction pooler.
+func LockBilling(ctx context.Context, tx pgx.Tx, second DB, clusterID string) error {
+	const purpose = "take the lock that close, adjust and rerate share"
+	// Every transaction that writes under the lock adds a row to one of these append-only
+	// tables.
+	const countWrites = "SELECT (SELECT count(*) FROM billing_periods WHERE cluster_id = $1) + (SELECT count(*) FROM adjustments WHERE cluster_id = $1)"
+	visible, err := One[int64](ctx, tx, NewQuery(purpose, countWrites+" FROM pg_advisory_xact_lock(hashtext('finops_billing'), hashtext($1))", clusterID))
+	if err != nil {
+		return err
+	}
+	committed, err := One[int64](ctx, second, NewQuery(purpose, countWrites, clusterID))
+	if err == nil && visible != committed {
+		return ErrStaleSnapshot
+	}
+	return err
+}
+
+// A Closing is what closing a month stores.
+type Closing struct {
+	Month, ClosedAt         time.Time
+	Issuer, AssumedCurrency string
+	Grace                   time.Duration
+	Allowed                 []string
+	Waived                  []bill.Blocker
+	IdleHoursMissing        *int // Nil if no Subscription shares idle cost.
+
+	Cutoffs    []Cutoff
+	Statements []statement.Statement
+}
+
+// A Cutoff is the hours of a Subscription that a close bills, both included.
+type Cutoff struct {
+	UID, NamespaceUID   string
+	FirstHour, LastHour time.Time
+}
+
+// AddClosing stores a close with its statements, which must be numbered.
+func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) error {
+	var headers, lines, cutoffs [][]any
+	for _, s := range c.Statements {
+		headers = append(headers, []any{
+			clusterID, s.Serial, string(s.Number), c.Month, s.Namespace, binaryUID(s.NamespaceUID), s.Currency, int64(s.Exact), int64(s.Rounded), s.Digits,
+		})
+		for _, l := range s.Lines {
+			lines = append(lines, []any{
+				clusterID, s.Serial, l.Position, bill.MonthNamed(l.Period).From, binaryUID(l.UID), l.VersionID, l.Name, l.Offering,
+				string(l.Kind), nullable(l.Meter), nullable(l.AdjustmentID), int64(l.Exact), int64(l.Rounded),
+			})
+		}
+	}
+	for _, b := range c.Cutoffs {
+		cutoffs = append(cutoffs, []any{clusterID, c.Month, binaryUID(b.UID), binaryUID(b.NamespaceUID), b.FirstHour, b.LastHour})
+	}
+	period := []any{
+		clusterID, c.Month, c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
+		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing,
+	}
+
+	for _, t := range []struct {
+		table, columns string
+		rows           [][]any
+	}{
+		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version idle_hours_missing", [][]any{period}},
+		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
+		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits", headers},
+		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +
+			"kind meter adjustment_id exact_micros amount_micros", lines},
+	} {
+		if err := insert(ctx, tx, t.table, t.columns, t.rows...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// AddAdjustments stores the rows of one id.
+func AddAdjustments(ctx context.Context, tx pgx.Tx, clusterID string, rows []statement.Adjustment, now time.Time) error {
+	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
+		"currency amount_micros reason reverses created_at"
+	values := make([][]any, len(rows))
+	for i, a := range rows {
+		values[i] = []any{
+			clusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), a.VersionID, nullable(a.Meter), bill.MonthNamed(a.Period).From,
+			bill.MonthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
+		}
+	}
+	return insert(ctx, tx, "adjustments", columns, values...)
+}
+
+// A Rerating is the request behind the adjustments of a re-rating.
+type Rerating struct {
+	ID, Reason, PricesJSON string
+	Month                  time.Time
+	RootUID                string   // Empty for all Subscriptions.
+	Namespaces             []string // Not nil.
+}
+
+// AddRerating stores the request of a re-rating.
+func AddRerating(ctx context.Context, tx pgx.Tx, clusterID string, r Rerating, now time.Time) error {
+	return insert(ctx, tx, "reratings", "cluster_id id period subscription_uid namespaces reason prices created_at",
+		[]any{clusterID, r.ID, r.Month, binaryUID(r.RootUID), r.Namespaces, r.Reason, r.PricesJSON, now.Truncate(time.Second)})
+}
+
+// insert copies rows into a table. columns is separated by spaces.
+func insert(ctx context.Context, db DB, table, columns string, rows ...[]any) error {
+	if _, err := db.CopyFrom(ctx, pgx.Identifier{table}, strings.Fields(columns), pgx.CopyFromRows(rows)); err != nil {
+		return fmt.Errorf("cannot write to table %s: %w", table, err)
+	}
+	return nil
+}
+
+// nullable maps the empty string to NULL.
+func nullable[T ~string](text T) any {
+	if text == "" {
+		return nil
+	}
+	return string(text)
+}
+
+// binaryUID converts a uid that was read from the database, or "" for NULL. COPY
+// encodes it several times faster than a string.
+func binaryUID[T ~string](text T) pgtype.UUID {
+	id, err := uuid.Parse(string(text))
+	return pgtype.UUID{Bytes: id, Valid: err == nil}
+}
