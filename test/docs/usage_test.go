@@ -75,7 +75,7 @@ func TestUsageExamples(t *testing.T) {
 			}
 			a := &charge.Allocation{Start: minute(0), End: minute(60), BookID: 1, Readings: []charge.Reading{{Meter: new(meter.Lookup(tc.meter)), Used: tc.measured}}}
 			books := charge.PriceBooks{1: {ID: 1, Rates: charge.Rates{tc.meter: tc.rate}}}
-			l, err := charge.NewBill(terms, tc.period, true).Line(a, hour, m, books)
+			l, err := charge.NewCalculator(terms, tc.period, true).Line(a, hour, m, books)
 			if err != nil {
 				t.Fatal(err)
 			}

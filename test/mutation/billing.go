@@ -106,15 +106,15 @@ func billingMutants() []mutant {
 		{
 			name: "the current hour's charges are finalized",
 			file: chargeDir + "/window.go",
-			old:  "return window.Before(b.finalEnd(run))",
-			new:  "return !window.After(b.finalEnd(run))",
+			old:  "return window.Before(c.finalEnd(run))",
+			new:  "return !window.After(c.finalEnd(run))",
 			pkg:  chargeDir,
 		},
 		{
 			name: "charges are finalized before their allocations",
 			file: chargeDir + "/window.go",
-			old:  "if b.metered && run.FinalBefore.Before(run.Hour) {",
-			new:  "if b.metered && run.FinalBefore.After(run.Hour) {",
+			old:  "if c.metered && run.FinalBefore.Before(run.Hour) {",
+			new:  "if c.metered && run.FinalBefore.After(run.Hour) {",
 			pkg:  chargeDir,
 		},
 		{
@@ -140,14 +140,14 @@ func billingMutants() []mutant {
 		},
 		{
 			name: "release does not wait for final charges",
-			file: chargeDir + "/release.go",
-			old:  "if in.Bill != nil && in.Bill.Final(in.Run, hour.Of(in.ActivePeriod.DeactivatedAt)) {",
-			new:  "if in.Bill != nil {",
+			file: chargeDir + "/finalizer.go",
+			old:  "if in.Calculator != nil && in.Calculator.Final(in.Run, hour.Of(in.ActivePeriod.DeactivatedAt)) {",
+			new:  "if in.Calculator != nil {",
 			pkg:  chargeDir,
 		},
 		{
 			name: "release ignores errors",
-			file: chargeDir + "/release.go",
+			file: chargeDir + "/finalizer.go",
 			old:  "chargesFinalized, noFailure}",
 			new:  "chargesFinalized}",
 			pkg:  chargeDir,
@@ -155,7 +155,7 @@ func billingMutants() []mutant {
 		{
 			name: "the pinned fee currency is ignored",
 			file: chargeDir + "/row.go",
-			old:  "\t\tcurrency = b.terms.FeeCurrency\n",
+			old:  "\t\tcurrency = c.terms.FeeCurrency\n",
 			new:  "",
 			pkg:  chargerunDir,
 			run:  "TestPinnedFeeCurrency",

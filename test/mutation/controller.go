@@ -123,7 +123,7 @@ func controllerMutants() []mutant {
 		{
 			name: "a single release omits the blocking gate",
 			file: chargerunDir + "/scope.go",
-			old:  "return charge.ReleaseGates.Check(input), nil",
+			old:  "return charge.FinalizerGates.Check(input), nil",
 			new:  "return charge.Blocker{}, nil",
 			pkg:  chargerunDir,
 			run:  "TestRelease",

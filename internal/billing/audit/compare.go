@@ -146,7 +146,7 @@ func (v *verification) checkHour(ctx context.Context, t *versionSpan, window tim
 // fee of a deleted Subscription, written in advance.
 func (v *verification) compare(t *versionSpan, window time.Time, expected bool, usage []charge.Usage, stored []postgres.RecordedCharge) error {
 	run := charge.Run{Hour: window.Add(hour.Length), FinalBefore: window.Add(hour.Length)}
-	computed, err := t.bill.ClosedRows(run, window, usage, v.books, "")
+	computed, err := t.calculator.ClosedRows(run, window, usage, v.books, "")
 	if err != nil {
 		v.reportDifference(t, window, "", fmt.Sprintf("cannot be recomputed: %v", err))
 		return nil

@@ -102,7 +102,7 @@ func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]F
 			continue
 		}
 		c.checkCharges(s)
-		if s.bill.Metered() {
+		if s.calculator.Metered() {
 			metered = append(metered, s.activeHours()...)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 type coverage struct {
 	postgres.ChargeCoverage
 
-	bill charge.Bill
+	calculator charge.Calculator
 }
 
 func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, hours postgres.Hours, knownFees map[string]postgres.Hours) ([]coverage, error) {
@@ -32,7 +32,7 @@ func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, ho
 			versions[i].active.DeactivatedAt = r.DeactivatedAt.UTC()
 		}
 	}
-	if err := loadBills(ctx, db, clusterID, versions); err != nil {
+	if err := loadCalculators(ctx, db, clusterID, versions); err != nil {
 		return nil, err
 	}
 	all := make([]coverage, len(records))
@@ -40,7 +40,7 @@ func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, ho
 		if fees, ok := knownFees[r.UID]; ok {
 			r.FinalFees = between(fees.First, fees.End)
 		}
-		all[i] = coverage{r, versions[i].bill}
+		all[i] = coverage{r, versions[i].calculator}
 	}
 	return all, nil
 }
@@ -67,7 +67,7 @@ func (s coverage) activeHours() hourSet {
 // fee reports whether an hour has a fee row, and whether its amount is above zero.
 // A fee that overflows counts as owed.
 func (s coverage) fee(window time.Time) (hasRow, owed bool) {
-	rows, err := s.bill.ClosedRows(charge.Run{Hour: endOfTime}, window, nil, nil, "")
+	rows, err := s.calculator.ClosedRows(charge.Run{Hour: endOfTime}, window, nil, nil, "")
 	return err != nil || len(rows) > 0, err != nil || len(rows) > 0 && rows[0].Amount > 0
 }
 
@@ -76,7 +76,7 @@ func (s coverage) fee(window time.Time) (hasRow, owed bool) {
 // is due. Nothing is owed in between. There are none if it has nothing to pay for, or if
 // a copy restored from a backup is billed instead (Superseded).
 func (s coverage) outstanding(billable charge.Windows) hourSet {
-	if s.Superseded || s.bill.SourceCount() == 0 && s.OfferingVersionID != 0 {
+	if s.Superseded || s.calculator.SourceCount() == 0 && s.OfferingVersionID != 0 {
 		return nil
 	}
 	hours := s.activeHours().before(billable.End)
@@ -93,7 +93,7 @@ func (s coverage) outstanding(billable charge.Windows) hourSet {
 // be final by now. If its object is gone, they are all due at once.
 func (c *completeness) checkCharges(s coverage) {
 	finding := func(k Kind) Finding { return Finding{Kind: k, UID: s.UID, Name: s.Name} }
-	billable := s.bill.Windows(charge.Run{Hour: endOfTime}, time.Time{})
+	billable := s.calculator.Windows(charge.Run{Hour: endOfTime}, time.Time{})
 
 	// Retention drops whole months, oldest first.
 	retainedFrom := c.progress.FirstCharge
@@ -112,7 +112,7 @@ func (c *completeness) checkCharges(s coverage) {
 		due = endOfTime
 	case gone:
 		due = latest(due, hour.Of(latest(c.Now, s.finalEnd())).Add(hour.Length))
-	case s.bill.Metered():
+	case s.calculator.Metered():
 		// Usage charges also wait for the usage collector, which may run only daily.
 		due = c.due(c.progress.ChargedAt, longestInterval)
 	}
@@ -132,7 +132,7 @@ func (c *completeness) checkOverlaps(s coverage, following []coverage) {
 			return
 		}
 		end := earliest(earliest(s.activeEnd(), s.finalEnd()), earliest(other.activeEnd(), other.finalEnd()))
-		billed := s.bill.SourceCount() > 0 && other.bill.SourceCount() > 0
+		billed := s.calculator.SourceCount() > 0 && other.calculator.SourceCount() > 0
 		if billed && other.ActivatedAt.Before(end) && (c.selects(s.UID) || c.selects(other.UID)) {
 			c.report(Finding{Kind: Overlap, UID: s.UID, Name: s.Name, OtherUID: other.UID}, between(hour.Of(other.ActivatedAt), ceilHour(end)))
 		}

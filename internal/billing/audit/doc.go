@@ -3,7 +3,8 @@
 //
 // Verify recomputes every final charge from the stored Subscription and Offering
 // versions, allocations and rates. Explain prints the steps of that computation. Both
-// use package finops/charge, as the charge run does.
+// use package charge, as the charge run does. An allocation is one of OpenCost's usage
+// records.
 //
 // Completeness reports what was never charged, was charged twice or is overdue.
 //

@@ -51,8 +51,7 @@ type FeeSteps struct {
 	Boundaries     []time.Time // The first ten in the hour.
 }
 
-// UsageSteps explain the charge for one meter from its allocations, which are
-// OpenCost's usage records.
+// UsageSteps explain the charge for one meter from its allocations.
 type UsageSteps struct {
 	Meter           charge.Meter
 	Lines           []UsageLine   // At most maxLines.
@@ -121,7 +120,7 @@ func (e explainer) addSteps(ctx context.Context, sub postgres.NamedSubscription,
 	if err != nil {
 		return err
 	}
-	b := charge.NewBill(terms, activePeriod(sub), len(sources) > 0)
+	b := charge.NewCalculator(terms, activePeriod(sub), len(sources) > 0)
 	if c.Stored.Source == meter.Subscription {
 		return c.addFeeSteps(b)
 	}
@@ -141,7 +140,7 @@ func activePeriod(sub postgres.NamedSubscription) tick.ActivePeriod {
 	return tick.ActivePeriod{ActivatedAt: *cmp.Or(sub.ActivatedAt, &unset), DeactivatedAt: *cmp.Or(sub.DeactivatedAt, &unset)}
 }
 
-func (c *ExplainedCharge) addFeeSteps(b charge.Bill) error {
+func (c *ExplainedCharge) addFeeSteps(b charge.Calculator) error {
 	terms, fee, ok := b.Fee()
 	if !ok {
 		return nil
@@ -162,7 +161,7 @@ func (c *ExplainedCharge) addFeeSteps(b charge.Bill) error {
 	return nil
 }
 
-func (e explainer) usageSteps(ctx context.Context, b charge.Bill, m charge.Meter, sources []charge.Source, window time.Time) (*UsageSteps, error) {
+func (e explainer) usageSteps(ctx context.Context, b charge.Calculator, m charge.Meter, sources []charge.Source, window time.Time) (*UsageSteps, error) {
 	books, err := postgres.RecordedPriceBooks(ctx, e.db, e.ClusterID)
 	if err != nil {
 		return nil, err

@@ -80,8 +80,8 @@ func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 	p.verdict(row, c.Recomputed)
 }
 
-// usageSteps prints the OpenCost usage records (allocations) behind a charge. Unclaimed
-// usage is usage that no Subscription selects.
+// usageSteps prints the allocations behind a charge. Unclaimed usage is usage that no
+// Subscription selects.
 func (p *printer) usageSteps(c ExplainedCharge) {
 	u := c.Usage
 	p.linef("  Margin      %s", margin(u.Meter.Margin))

@@ -225,7 +225,7 @@ func (v *verification) meteredSubscriptions() iter.Seq[postgres.MeteredSubscript
 			if t.usage < 0 {
 				continue
 			}
-			u := postgres.MeteredSubscription{VersionID: t.versionID, Active: t.active, FirstWindow: t.first, EndWindow: t.end, Meters: t.bill.Meters()}
+			u := postgres.MeteredSubscription{VersionID: t.versionID, Active: t.active, FirstWindow: t.first, EndWindow: t.end, Meters: t.calculator.Meters()}
 			if !yield(u) {
 				return
 			}

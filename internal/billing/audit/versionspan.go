@@ -16,7 +16,7 @@ import (
 )
 
 // A versionSpan is a range of hours in which a Subscription's charges reference the same
-// versions (stored snapshots) of it and its Offering. One set of pricing rules, bill,
+// versions (stored snapshots) of it and its Offering. One calculator
 // therefore recomputes all of them. A span is metered if it pays for usage.
 type versionSpan struct {
 	uid, name  string
@@ -24,9 +24,9 @@ type versionSpan struct {
 
 	versionID, offeringVersionID int64 // Zero if there is none.
 
-	active tick.ActivePeriod
-	bill   charge.Bill
-	usage  int // Index among the metered spans, or -1.
+	active     tick.ActivePeriod
+	calculator charge.Calculator
+	usage      int // Index among the metered spans, or -1.
 
 	// finalEnd is the first hour after the watermark, the latest hour whose charges are
 	// final. Later rows can be final only if they are close-out rows: the last fee of a
@@ -57,7 +57,7 @@ func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours
 	if len(histories) > 0 {
 		return nil, fmt.Errorf("cannot find subscription uid %q, which has charges", slices.Sorted(maps.Keys(histories))[0])
 	}
-	return all, loadBills(ctx, db, clusterID, all)
+	return all, loadCalculators(ctx, db, clusterID, all)
 }
 
 // splitByVersion splits hours at each version change. Without any charge, the latest
@@ -80,9 +80,9 @@ func splitByVersion(s postgres.ChargedSubscription, history charge.History[postg
 	return parts
 }
 
-// loadBills sets the bill of each span. It keeps only whether a version has usage
+// loadCalculators sets the calculator of each span. It keeps only whether a version has usage
 // sources: a cluster may have millions, and PostgreSQL does the matching.
-func loadBills(ctx context.Context, db postgres.DB, clusterID string, all []*versionSpan) error {
+func loadCalculators(ctx context.Context, db postgres.DB, clusterID string, all []*versionSpan) error {
 	subscriptions, offerings := make([]int64, 0, len(all)), make([]int64, 0, len(all))
 	for _, t := range all {
 		subscriptions = append(subscriptions, t.versionID)
@@ -108,8 +108,8 @@ func loadBills(ctx context.Context, db postgres.DB, clusterID string, all []*ver
 	}
 	index := 0
 	for _, t := range all {
-		t.bill = charge.NewBill(terms[t.offeringVersionID], t.active, hasSources[t.versionID])
-		if t.bill.Metered() {
+		t.calculator = charge.NewCalculator(terms[t.offeringVersionID], t.active, hasSources[t.versionID])
+		if t.calculator.Metered() {
 			t.usage = index
 			index++
 		}
@@ -134,7 +134,7 @@ func (t *versionSpan) windows(hours postgres.Hours) charge.Windows {
 	if t.active.ActivatedAt.IsZero() {
 		return charge.Windows{}
 	}
-	return t.bill.Windows(charge.Run{Hour: t.finalEnd, FinalBefore: t.finalEnd}, time.Time{}).
+	return t.calculator.Windows(charge.Run{Hour: t.finalEnd, FinalBefore: t.finalEnd}, time.Time{}).
 		Within(t.first, t.end).Within(hours.First, hours.End)
 }
 

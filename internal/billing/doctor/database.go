@@ -109,9 +109,9 @@ func (c *checker) unclaimedUsage(ctx context.Context) Check {
 	return newCheck(OK, "", "%s", summary)
 }
 
-// lastMonth reports whether the previous month is closed, meaning that its statements
-// (invoices) are issued, or could be. It looks for obstacles only after the grace period
-// that follows the end of the month.
+// lastMonth reports whether the previous month is closed, meaning that its statements are
+// issued, or could be. It looks for obstacles only after the grace period that follows
+// the end of the month.
 func (c *checker) lastMonth(ctx context.Context) Check {
 	month := c.previousMonth()
 	check := newCheck(OK, "", "%s is closed", month)

@@ -1,6 +1,7 @@
 // Package explain builds the report of "kubectl finops explain", which shows how a
 // Subscription's charges were computed. A report that is limited to some namespaces omits
-// PriceBook rates, markups, cluster totals and other namespaces' workload names.
+// PriceBook rates, markups, cluster totals and other namespaces' workload names. An
+// allocation is one of OpenCost's usage records.
 package explain
 
 import (

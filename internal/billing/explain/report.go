@@ -80,8 +80,8 @@ type Fee struct {
 	CloseOut        bool        `json:"closeOut"`        // Charged in advance, after the deletion.
 }
 
-// Usage lists the allocations (OpenCost's usage records) behind a charge. Namespace
-// scope leaves out Margin, Cluster and the rates.
+// Usage lists the allocations behind a charge. Namespace scope leaves out Margin, Cluster
+// and the rates.
 type Usage struct {
 	Basis           string        `json:"basis"` // Usage, Request or Max.
 	Margin          *Margin       `json:"margin,omitempty"`

@@ -40,8 +40,7 @@ type sku struct {
 	meter       meter.Name
 }
 
-// An account is a namespace and a currency. It gets at most one statement (invoice) per
-// month.
+// An account is a namespace and a currency. It gets at most one statement per month.
 type account struct{ namespace, namespaceUID, currency string }
 
 func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) (*selection, error) {

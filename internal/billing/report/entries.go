@@ -14,8 +14,7 @@ import (
 )
 
 // A Query selects the entries of a bill: charges, which count in their hour, and
-// adjustments (credits and corrections), which count in the first hour of the month that
-// bills them.
+// adjustments, which count in the first hour of the month that bills them.
 type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.

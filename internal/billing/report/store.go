@@ -1,6 +1,6 @@
-// Package report reads bills from PostgreSQL. It defines which charges and adjustments,
-// together called entries, belong on a bill, and filters them by namespace in SQL. It
-// has no dependency on Kubernetes or on an output format.
+// Package report reads bills from PostgreSQL. It defines which charges and adjustments
+// (credits and corrections), together called entries, belong on a bill, and filters them by
+// namespace in SQL. It has no dependency on Kubernetes or on an output format.
 package report
 
 import (

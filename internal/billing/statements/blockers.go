@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// The reasons for which Close refuses to issue a month's statements (invoices), besides
+// The reasons for which Close refuses to issue a month's statements, besides
 // bill.ReasonDataDropped, which means that retention has deleted the month's charges.
 const (
 	ReasonMonthNotOver     = "MonthNotOver"

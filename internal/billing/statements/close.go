@@ -66,9 +66,9 @@ type CloseResult struct {
 	Warnings []bill.Blocker `json:"-"`
 }
 
-// Close issues the statements (invoices) of a month and closes it and all earlier
-// months. For a closed month it returns the stored statements. A *bill.RefusalError
-// lists every blocker, that is, every reason why the month cannot be closed.
+// Close issues the statements of a month and closes it and all earlier months. For a
+// closed month it returns the stored statements. A *bill.RefusalError lists every
+// blocker, that is, every reason why the month cannot be closed.
 func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResult, error) {
 	if err := q.Validate(); err != nil {
 		return CloseResult{}, err

@@ -11,8 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// A draft is everything that closing an open month would store: the statements
-// (invoices) and each Subscription's cut-off, the last hour that they bill.
+// A draft is everything that closing an open month would store: the statements and each
+// Subscription's cut-off, the last hour that they bill.
 type draft struct {
 	CloseRequest
 	directory

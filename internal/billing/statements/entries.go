@@ -32,8 +32,8 @@ func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error
 	return d, err
 }
 
-// entries converts charges and adjustments (credits and corrections) into the input for
-// invoice lines. Charges without a currency get assumedCurrency, or bill.UnknownCurrency.
+// entries converts charges and adjustments into the input for invoice lines. Charges
+// without a currency get assumedCurrency, or bill.UnknownCurrency.
 func (d directory) entries(charges []chargeSum, adjustments []statement.Adjustment, assumedCurrency string) []statement.Entry {
 	all := make([]statement.Entry, 0, len(charges)+len(adjustments))
 	add := func(versionID int64, key statement.LineKey, currency string, amount money.Micros) {

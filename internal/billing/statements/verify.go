@@ -53,7 +53,7 @@ func Verify(ctx context.Context, store *report.Store, q audit.Request) (Verifica
 	return v, err
 }
 
-// A closeCheck verifies the statements (invoices) of one closed month.
+// A closeCheck verifies the statements of one closed month.
 type closeCheck struct {
 	closing
 

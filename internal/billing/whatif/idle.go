@@ -42,8 +42,8 @@ func (s *subscription) countQuantities(acc *charge.Accumulator) {
 }
 
 // sharesIdle reports whether any Offering shares idle cost, now or as proposed.
-func (c *catalog) sharesIdle() bool {
-	for _, o := range c.offerings {
+func (in *inputs) sharesIdle() bool {
+	for _, o := range in.offerings {
 		if o.terms[original].ShareIdle || o.terms[proposed].ShareIdle {
 			return true
 		}

@@ -21,7 +21,7 @@ import (
 // check, it also recomputes them at the original prices: they are "reproduced" if that
 // gives the stored amounts. Its memory does not grow with the length of the period.
 type repricer struct {
-	*catalog
+	*inputs
 
 	snapshot *report.Snapshot
 	usage    *usageMatcher

@@ -13,9 +13,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
-// A subscription is the state of one Subscription while its final (immutable) charges are
-// recomputed, hour by hour, at both the original and the proposed prices. A version is a
-// stored snapshot of the object; each charge references the one it was based on.
+// A subscription is the state of one Subscription while its final charges are recomputed,
+// hour by hour, at both the original and the proposed prices. A version is a stored
+// snapshot of the object; each charge references the one it was based on.
 type subscription struct {
 	uid      string
 	history  charge.History[*version]

@@ -22,24 +22,24 @@ type usageMatcher struct {
 	found   bool                  // At least one allocation was read.
 }
 
-func newUsageMatcher(ctx context.Context, s *report.Snapshot, p bill.Period, c *catalog) (*usageMatcher, error) {
+func newUsageMatcher(ctx context.Context, s *report.Snapshot, p bill.Period, in *inputs) (*usageMatcher, error) {
 	u := &usageMatcher{sources: charge.SourceIndex[*version]{}, matches: map[string][]*version{}}
 	namespaces := map[string]bool{}
-	for _, v := range c.versions {
+	for _, v := range in.versions {
 		for _, source := range v.sources {
 			u.sources.Add(source, v)
 			namespaces[source.Namespace] = true
 		}
 	}
-	if len(c.meters) == 0 || len(u.sources) == 0 {
+	if len(in.meters) == 0 || len(u.sources) == 0 {
 		return u, nil
 	}
-	if c.uids == nil || namespaces[""] {
+	if in.uids == nil || namespaces[""] {
 		namespaces = nil // Read all.
 	}
 	u.query = postgres.AllocationQuery{
 		Scope:  postgres.Scope{ClusterID: s.ClusterID, Aggregation: s.Aggregation},
-		Meters: slices.Sorted(maps.Keys(c.meters)), Requested: slices.Sorted(maps.Keys(c.requested)), Namespaces: slices.Sorted(maps.Keys(namespaces)),
+		Meters: slices.Sorted(maps.Keys(in.meters)), Requested: slices.Sorted(maps.Keys(in.requested)), Namespaces: slices.Sorted(maps.Keys(namespaces)),
 	}
 	return u, s.RequireAllocations(ctx, p)
 }

@@ -1,9 +1,8 @@
 // Package whatif computes what final charges would have been at other prices.
 //
-// It prices the stored allocations (OpenCost's usage records) twice: at the proposed
-// prices, and at the original ones. An hour is repriced only if the original prices
-// reproduce its stored charges. Usage that was lost or arrived late therefore never
-// shows as a price difference.
+// It prices the stored allocations twice: at the proposed prices, and at the original
+// ones. An hour is repriced only if the original prices reproduce its stored charges.
+// Usage that was lost or arrived late therefore never shows as a price difference.
 package whatif
 
 import (
@@ -46,13 +45,13 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 	if err := s.RequireRetained(ctx, q.Period); err != nil {
 		return Result{}, err
 	}
-	c, err := loadCatalog(ctx, s, q)
+	in, err := loadInputs(ctx, s, q)
 	if err != nil {
 		return Result{}, err
 	}
-	r := &repricer{catalog: c, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), charged: map[meter.Name]bool{}}
-	r.withIdle = c.sharesIdle() && q.Period.IsMonth() && !q.ChargesOnly
-	if r.usage, err = newUsageMatcher(ctx, s, q.Period, c); err != nil {
+	r := &repricer{inputs: in, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), charged: map[meter.Name]bool{}}
+	r.withIdle = in.sharesIdle() && q.Period.IsMonth() && !q.ChargesOnly
+	if r.usage, err = newUsageMatcher(ctx, s, q.Period, in); err != nil {
 		return Result{}, err
 	}
 	for from := q.Period.From; from.Before(q.Period.To); {

@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// An Object holds the fields common to all objects in the mirror, the database's
-// versioned copy of Offerings and Subscriptions.
+// An Object holds the fields common to all objects in the mirror.
 type Object struct {
 	Namespace  string
 	Name       string

@@ -10,10 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// AddMissingSubscriptions updates the mirror, the database's versioned copy of the
-// objects. It adds a version for each Subscription that has none, or
-// whose active period or usage sources differ from its latest version. It calls
-// each with the latest version ID of every Subscription, ordered by UID.
+// AddMissingSubscriptions updates the mirror. It adds a version for each Subscription
+// that has none, or whose active period or usage sources differ from its latest version.
+// It calls each with the latest version ID of every Subscription, ordered by UID.
 //
 // It serves callers that lack some hashed fields, such as namespace labels, and
 // copies those from the previous version. The input is streamed to limit memory.

@@ -9,8 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A LatestOffering is the latest version of an existing Offering in the mirror, the
-// database's versioned copy of the objects.
+// A LatestOffering is the latest version of an existing Offering in the mirror.
 type LatestOffering struct {
 	ID          int64
 	UID         string

@@ -9,8 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A Version identifies an object's latest row in the mirror, the database's versioned
-// copy of Offerings and Subscriptions. New charges reference it.
+// A Version identifies an object's latest row in the mirror. New charges reference it.
 type Version struct {
 	UID         string
 	ID          int64

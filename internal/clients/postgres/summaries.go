@@ -20,8 +20,8 @@ type SummaryQuery struct {
 	Hour, Day, Month Hours
 }
 
-// A Summary holds the charge totals of one Subscription and source, which is the fee or
-// a usage meter. They are in millionths of the currency unit and may exceed int64.
+// A Summary holds the charge totals of one Subscription and source. They are in
+// millionths of the currency unit and may exceed int64.
 type Summary struct {
 	UID              string
 	Source           meter.Name

@@ -65,7 +65,7 @@ func (p plan) closedBatch(hours postgres.Hours) batch {
 		closed:  true,
 		windows: func(s *subscriptionState) charge.Windows { return s.windows.Within(hours.First, hours.End) },
 		rows: func(s *subscriptionState, window time.Time, usage []charge.Usage) ([]charge.Row, error) {
-			return s.bill.ClosedRows(p.pinned, window, usage, p.priceBooks, p.feeCurrency)
+			return s.calculator.ClosedRows(p.pinned, window, usage, p.priceBooks, p.feeCurrency)
 		},
 	}
 }
@@ -84,7 +84,7 @@ func (p plan) currentBatch() batch {
 			return charge.Windows{First: hours.First, End: hours.End}
 		},
 		rows: func(s *subscriptionState, _ time.Time, usage []charge.Usage) ([]charge.Row, error) {
-			return s.bill.CurrentRows(p.pinned, usage, p.priceBooks, p.feeCurrency)
+			return s.calculator.CurrentRows(p.pinned, usage, p.priceBooks, p.feeCurrency)
 		},
 	}
 }

@@ -58,7 +58,7 @@ func openBatchWriter(ctx context.Context, db database, p plan, maxAmount money.M
 	w := &batchWriter{db: db, plan: p, maxAmount: maxAmount, readConn: readConn, writeConn: writeConn}
 	w.totals.tally.sum = charge.Claims{}
 	for _, s := range p.subs {
-		if s.chargeable() && s.bill.Metered() {
+		if s.chargeable() && s.calculator.Metered() {
 			w.metered = append(w.metered, s)
 		}
 	}
@@ -198,7 +198,7 @@ func (w *batchWriter) computeRows(s *subscriptionState, b batch, usage func(time
 	if rowErr != nil {
 		return nil, rowErr
 	}
-	return all, s.bill.CheckPlausible(all, windows.Count(), w.maxAmount)
+	return all, s.calculator.CheckPlausible(all, windows.Count(), w.maxAmount)
 }
 
 // chargedWindows yields, for each Subscription that the batch charged, its first
@@ -210,7 +210,7 @@ func (w *batchWriter) chargedWindows(b batch) iter.Seq[postgres.ChargedWindow] {
 				continue
 			}
 			window := postgres.ChargedWindow{SubscriptionUID: s.uid, First: s.windows.First}
-			if through, ok := s.bill.FinalThrough(w.plan.pinned, b.windows(s)); ok {
+			if through, ok := s.calculator.FinalThrough(w.plan.pinned, b.windows(s)); ok {
 				window.FinalizedThrough = through
 			}
 			if !yield(window) {

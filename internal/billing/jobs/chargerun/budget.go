@@ -30,7 +30,7 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 		switch {
 		case s.budget == nil:
 			s.budgetCondition = nil
-		case s.bill != nil:
+		case s.calculator != nil:
 			budgets[s.uid] = bill.Budget{Amount: bill.Micros(s.budget.AmountMicros), Currency: s.budget.Currency}
 			namespaces[s.key.Namespace] = true
 		}

@@ -28,10 +28,10 @@ func (w writer) closeOut(ctx context.Context, p plan, counts *rowCounts) []*subs
 			w.log.Info(hold.Reason, "subscription", s.key, "gate", hold.Gate)
 			continue
 		}
-		if s.bill != nil && !s.superseded() {
-			closing, err := s.bill.CloseOut(p.pinned, p.feeCurrency)
+		if s.calculator != nil && !s.superseded() {
+			closing, err := s.calculator.CloseOut(p.pinned, p.feeCurrency)
 			if err == nil {
-				err = s.bill.CheckPlausible(closing, len(closing), w.maxAmount)
+				err = s.calculator.CheckPlausible(closing, len(closing), w.maxAmount)
 			}
 			if err != nil {
 				s.parkOrFail(err)
@@ -100,7 +100,7 @@ func (w writer) writeCloseOut(ctx context.Context, releasable []*subscriptionSta
 func windowsFromDeactivation(releasable []*subscriptionState) iter.Seq[postgres.ChargedWindow] {
 	return func(yield func(postgres.ChargedWindow) bool) {
 		for _, s := range releasable {
-			if s.bill == nil {
+			if s.calculator == nil {
 				continue
 			}
 			if !yield(postgres.ChargedWindow{SubscriptionUID: s.uid, First: hour.Of(s.period.DeactivatedAt)}) {
@@ -113,7 +113,7 @@ func windowsFromDeactivation(releasable []*subscriptionState) iter.Seq[postgres.
 func earliestDeactivationHour(releasable []*subscriptionState) time.Time {
 	first := endOfTime
 	for _, s := range releasable {
-		if ended := hour.Of(s.period.DeactivatedAt); s.bill != nil && ended.Before(first) {
+		if ended := hour.Of(s.period.DeactivatedAt); s.calculator != nil && ended.Before(first) {
 			first = ended
 		}
 	}

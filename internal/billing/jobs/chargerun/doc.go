@@ -1,8 +1,9 @@
 // Package chargerun is the collector that charges Subscriptions. The billing and
-// release rules are in package finops/charge; this package does the I/O.
+// release rules are in package charge; this package does the I/O.
 //
 // Releasing a deleted Subscription means removing its finalizer once its last charges
-// are stored (closed out). A watermark is a Subscription's latest final hour.
+// are stored (closed out). A watermark is a Subscription's latest final hour. The mirror
+// is the database's versioned copy of the objects.
 //
 // A run treats its scheduled (pinned) hour as the current one, holds a per-cluster
 // database lock and has four steps:

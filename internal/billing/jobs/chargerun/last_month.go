@@ -30,7 +30,7 @@ func (p publisher) loadLastMonth(ctx context.Context, subs []*subscriptionState)
 
 	var outdated []string
 	for _, s := range subs {
-		if s.bill != nil && s.period.ActivatedAt.Before(end) && !s.hasFinalTotal(month, period) {
+		if s.calculator != nil && s.period.ActivatedAt.Before(end) && !s.hasFinalTotal(month, period) {
 			outdated = append(outdated, s.uid)
 		}
 	}
@@ -43,7 +43,7 @@ func (p publisher) loadLastMonth(ctx context.Context, subs []*subscriptionState)
 		totals[row.UID] = append(totals[row.UID], row)
 	}
 	for _, s := range subs {
-		if s.bill != nil && (len(totals[s.uid]) > 0 || !s.hasFinalTotal(month, period)) {
+		if s.calculator != nil && (len(totals[s.uid]) > 0 || !s.hasFinalTotal(month, period)) {
 			s.lastMonth = newMonthTotal(period, totals[s.uid], s.hasOpenHours(p.pinned, month))
 		}
 	}
@@ -72,7 +72,7 @@ func (s *subscriptionState) hasOpenHours(run charge.Run, month bill.Period) bool
 		return s.period.ActivatedAt.Before(month.To)
 	}
 	due := s.windows.Within(month.From, month.To)
-	return due.Count() > 0 && (s.incomplete() || !s.bill.Final(run, due.End.Add(-hour.Length)))
+	return due.Count() > 0 && (s.incomplete() || !s.calculator.Final(run, due.End.Add(-hour.Length)))
 }
 
 // newMonthTotal returns nil if there is nothing to bill, or if a sum does not fit the

@@ -55,7 +55,9 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 // checkIdleCollection warns if an active Subscription shares idle cost that no CostJob
 // collects. By the end of the month, most of it could no longer be backfilled.
 func (l loader) checkIdleCollection(ctx context.Context, snap snapshot) {
-	i := slices.IndexFunc(snap.subs, func(s *subscriptionState) bool { return s.bill != nil && s.bill.SharesIdle() && !s.period.Ended() })
+	i := slices.IndexFunc(snap.subs, func(s *subscriptionState) bool {
+		return s.calculator != nil && s.calculator.SharesIdle() && !s.period.Ended()
+	})
 	if i >= 0 && !snap.hasIdleJob && l.scope.kind == scopeAll {
 		l.reporter(snap).reportOnCostJob(ctx, idleNotCollected(snap.subs[i]))
 	}

@@ -158,12 +158,12 @@ func newMissingState(r *postgres.MissingRecord) *subscriptionState {
 // some time twice, because a copy restored from a backup (its successor) is billed for
 // that time under another uid.
 func (s *subscriptionState) superseded() bool {
-	return s.missing != nil && s.missing.SuccessorActivatedAt != nil && s.bill != nil && !s.bill.EndedBy(*s.missing.SuccessorActivatedAt)
+	return s.missing != nil && s.missing.SuccessorActivatedAt != nil && s.calculator != nil && !s.calculator.EndedBy(*s.missing.SuccessorActivatedAt)
 }
 
 // releaseBlocker returns what blocks the release of a deleted or missing Subscription.
 func (s *subscriptionState) releaseBlocker(run charge.Run) charge.Blocker {
-	gates := charge.ReleaseGates
+	gates := charge.FinalizerGates
 	switch {
 	case s.superseded():
 		gates = charge.SupersededGates(s.windows)

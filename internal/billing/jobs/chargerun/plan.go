@@ -46,7 +46,7 @@ func (l loader) planWindows(ctx context.Context, p plan) error {
 		if !s.chargeable() {
 			continue
 		}
-		s.windows = s.bill.Windows(p.pinned, watermarks[s.uid])
+		s.windows = s.calculator.Windows(p.pinned, watermarks[s.uid])
 		if s.superseded() {
 			s.windows = s.windows.Before(*s.missing.SuccessorActivatedAt)
 		}

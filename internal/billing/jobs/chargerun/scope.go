@@ -58,7 +58,7 @@ func Release(ctx context.Context, s Settings, d Dependencies, target Target) (ch
 	case sub.changedAfterCharge:
 		return charge.Blocker{Gate: charge.GateError, Reason: messageChanged}, nil
 	}
-	return charge.ReleaseGates.Check(input), nil
+	return charge.FinalizerGates.Check(input), nil
 }
 
 // SettleMissing reports and finalizes the Subscriptions that disappeared before

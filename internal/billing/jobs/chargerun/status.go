@@ -87,7 +87,7 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 // after billing ended, last month's total and the state of the budget, which orphans can
 // still change. Further writes would only move the buckets' dates.
 func (s *subscriptionState) statusIsFinal() bool {
-	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.bill.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue &&
+	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.calculator.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue &&
 		!s.hasNewTotal() && equality.Semantic.DeepEqual(s.budgetCondition, s.observed.budget)
 }
 
@@ -146,7 +146,7 @@ func (s *subscriptionState) metadata() *metav1.PartialObjectMetadata {
 
 // desiredStatus returns the status to publish, or false to keep the existing one.
 func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collectorStatus, bool) {
-	if s.bill == nil {
+	if s.calculator == nil {
 		return collectorStatus{}, false
 	}
 	var buckets []charge.Bucket
@@ -155,14 +155,14 @@ func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collector
 	switch {
 	case !haveSums:
 		reason, message = v1alpha1.ReasonFromCalculator, messageFromCalculator
-		buckets, err = s.bill.FromCalculator(p.pinned)
+		buckets, err = s.calculator.FromTerms(p.pinned)
 	case s.sums == nil:
-		buckets, err = s.bill.FromRecorded(p.pinned, nil)
+		buckets, err = s.calculator.FromRecorded(p.pinned, nil)
 	case s.sums.err != nil:
 		err = s.sums.err
 	default:
 		message += s.sums.currency.String()
-		buckets, err = s.bill.FromRecorded(p.pinned, s.sums.totals)
+		buckets, err = s.calculator.FromRecorded(p.pinned, s.sums.totals)
 	}
 	if err != nil {
 		s.parkOrFail(err)

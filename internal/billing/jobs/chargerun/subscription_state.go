@@ -20,8 +20,7 @@ import (
 // A subscriptionState holds the billing inputs of a Subscription and its progress
 // through a run. A run holds many thousands, so it does not retain the object.
 //
-// Its record is its rows in the mirror, the database's versioned copy of the objects.
-// To release it is to remove its finalizer after its last charges are stored.
+// Its record is its rows in the mirror.
 type subscriptionState struct {
 	uid              string    // The record's uid, which keys the charges.
 	objectUID        types.UID // Differs from uid after a restore.
@@ -42,8 +41,8 @@ type subscriptionState struct {
 	missing      *postgres.MissingRecord // Nil if the object exists.
 
 	// Set by the loader.
-	bill              *charge.Bill // Nil if no terms were resolved.
-	offeringUID       string       // The Offering whose terms apply.
+	calculator        *charge.Calculator // Nil if no terms were resolved.
+	offeringUID       string             // The Offering whose terms apply.
 	offeringVersionID int64
 	versionID         int64
 	windows           charge.Windows // The hours left to charge.
@@ -106,7 +105,7 @@ func (s *subscriptionState) activated() bool { return !s.period.ActivatedAt.IsZe
 // chargeable reports whether the run writes further charges. It turns false at the
 // first problem, so that the final hours have no gap.
 func (s *subscriptionState) chargeable() bool {
-	return s.bill != nil && !s.incomplete()
+	return s.calculator != nil && !s.incomplete()
 }
 
 // incomplete reports whether charges are left to be written by a later run.
@@ -135,8 +134,8 @@ func (s *subscriptionState) parkOrFail(err error) {
 const messageChanged = "The Subscription has changed since the run began, keeping finalizer"
 
 // releaseInput returns the input of the checks that precede a release.
-func (s *subscriptionState) releaseInput(run charge.Run) charge.ReleaseInput {
-	d := charge.ReleaseInput{Run: run, ActivePeriod: s.period, Bill: s.bill}
+func (s *subscriptionState) releaseInput(run charge.Run) charge.FinalizerInput {
+	d := charge.FinalizerInput{Run: run, ActivePeriod: s.period, Calculator: s.calculator}
 	switch {
 	case s.failure != nil:
 		d.Failure = s.failure.Error()

@@ -19,8 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 )
 
-// An offering holds the parsed billing terms of an Offering, read from the object or
-// from the mirror, the database's versioned copy of the objects.
+// An offering holds the parsed billing terms of an Offering, read from the object or from
+// the mirror.
 type offering struct {
 	uid       string
 	created   time.Time
@@ -44,7 +44,7 @@ type termsResolver struct {
 	log logr.Logger
 }
 
-// resolve sets the bill, which computes charges, and the mirror versions of each
+// resolve sets the calculator and the mirror versions of each
 // activated Subscription. One without valid terms is marked as failed, so it is not
 // charged and keeps our finalizer.
 func (r termsResolver) resolve(ctx context.Context, snap snapshot) error {
@@ -62,12 +62,12 @@ func (r termsResolver) resolve(ctx context.Context, snap snapshot) error {
 	// Their charges are final, and new rows would stay provisional once the object is
 	// gone.
 	activated = slices.DeleteFunc(activated, func(s *subscriptionState) bool { return s.finalizerRemoved && recorded[s.uid].released })
-	catalogue, err := r.loadCatalogue(ctx, snap, activated, recorded)
+	offerings, err := r.loadOfferings(ctx, snap, activated, recorded)
 	if err != nil {
 		return err
 	}
 	for _, s := range activated {
-		s.setTerms(catalogue.termsFor(s, recorded[s.uid]))
+		s.setTerms(offerings.termsFor(s, recorded[s.uid]))
 	}
 	for _, s := range snap.subs {
 		if !s.activated() && recorded[s.uid].active {
@@ -112,7 +112,7 @@ func (r termsResolver) loadVersions(ctx context.Context, subs []*subscriptionSta
 	return recorded, err
 }
 
-// setTerms creates the bill, or fails the Subscription if o is nil or invalid.
+// setTerms creates the calculator, or fails the Subscription if o is nil or invalid.
 func (s *subscriptionState) setTerms(o *offering) {
 	switch {
 	case o == nil:
@@ -120,8 +120,8 @@ func (s *subscriptionState) setTerms(o *offering) {
 	case o.err != nil:
 		s.fail(fmt.Errorf("cannot use the terms of offering %q: %w", s.offering, o.err))
 	default:
-		bill := charge.NewBill(o.terms, s.period, s.sources.nonEmpty())
-		s.bill, s.offeringUID, s.offeringVersionID = &bill, o.uid, o.versionID
+		calculator := charge.NewCalculator(o.terms, s.period, s.sources.nonEmpty())
+		s.calculator, s.offeringUID, s.offeringVersionID = &calculator, o.uid, o.versionID
 	}
 }
 

@@ -88,7 +88,7 @@ func (s *subscriptionState) warnedUnmatched(message string) bool {
 // unmatchedCondition returns the UsageUnmatched condition, or nil for none.
 func (s *subscriptionState) unmatchedCondition(now time.Time) *metav1.Condition {
 	switch {
-	case !s.bill.Metered():
+	case !s.calculator.Metered():
 		return nil
 	case !s.sourcesChecked:
 		return s.observed.unmatched

@@ -20,10 +20,10 @@ type unratedUsage struct {
 }
 
 func (w *batchWriter) countUnrated(s *subscriptionState, b batch, window time.Time, measured []charge.Usage) {
-	if !b.closed || !s.bill.Final(w.plan.pinned, window) {
+	if !b.closed || !s.calculator.Final(w.plan.pinned, window) {
 		return // A provisional hour may still get a rate.
 	}
-	for _, m := range s.bill.Unrated(measured, w.plan.priceBooks) {
+	for _, m := range s.calculator.Unrated(measured, w.plan.priceBooks) {
 		if w.totals.unrated.hours == nil {
 			w.totals.unrated.hours = map[meter.Name]int{}
 			w.totals.unrated.subscriptions = map[*subscriptionState]bool{}

@@ -32,7 +32,7 @@ func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscripti
 				Active:      s.period,
 				FirstWindow: s.windows.First,
 				EndWindow:   s.windows.End,
-				Meters:      s.bill.Meters(),
+				Meters:      s.calculator.Meters(),
 			}
 			if s.windows.Current {
 				u.EndWindow = w.plan.pinned.Hour.Add(hour.Length)

@@ -42,8 +42,8 @@ func (g Granularity) Span(pinned time.Time) (start, end time.Time) {
 
 // EndedBy reports whether billing ended at or before start, so that no later span
 // has a charge. A fee is billed until the end of its last period.
-func (b Bill) EndedBy(start time.Time) bool {
-	end, ended := b.end()
+func (c Calculator) EndedBy(start time.Time) bool {
+	end, ended := c.end()
 	return ended && !start.Before(end)
 }
 
@@ -80,37 +80,37 @@ type Share struct {
 
 // FromRecorded returns the hour, day and month buckets of a run, taking the
 // current amounts from stored charges.
-func (b Bill) FromRecorded(run Run, recorded []Total) ([]Bucket, error) {
+func (c Calculator) FromRecorded(run Run, recorded []Total) ([]Bucket, error) {
 	totals := append(make([]Total, 0, len(recorded)+1), recorded...)
 	if !slices.ContainsFunc(totals, func(t Total) bool { return t.Source == meter.Subscription }) {
 		totals = append(totals, Total{Source: meter.Subscription}) // The fee is projected even without a row.
 	}
 	slices.SortFunc(totals, func(x, y Total) int { return meter.Compare(x.Source, y.Source) })
-	return b.buckets(run, totals, func(t Total, g Granularity) (money.Micros, error) { return t.in(g), nil })
+	return c.buckets(run, totals, func(t Total, g Granularity) (money.Micros, error) { return t.in(g), nil })
 }
 
-// FromCalculator returns the buckets of a run without reading stored charges. The
+// FromTerms returns the buckets of a run without reading stored charges. The
 // current amounts contain the fee up to the pinned hour and no usage.
-func (b Bill) FromCalculator(run Run) ([]Bucket, error) {
-	return b.buckets(run, []Total{{Source: meter.Subscription}}, func(_ Total, g Granularity) (money.Micros, error) {
-		if b.fee == nil {
+func (c Calculator) FromTerms(run Run) ([]Bucket, error) {
+	return c.buckets(run, []Total{{Source: meter.Subscription}}, func(_ Total, g Granularity) (money.Micros, error) {
+		if c.fee == nil {
 			return 0, nil
 		}
 		start, end := g.Span(run.Hour)
 		if run.Hour.Before(end) {
 			end = run.Hour
 		}
-		return b.fee.Amount(start, end)
+		return c.fee.Amount(start, end)
 	})
 }
 
 // A currentFunc returns the amount charged so far for one source of a bucket.
 type currentFunc func(Total, Granularity) (money.Micros, error)
 
-func (b Bill) buckets(run Run, totals []Total, current currentFunc) ([]Bucket, error) {
+func (c Calculator) buckets(run Run, totals []Total, current currentFunc) ([]Bucket, error) {
 	var buckets []Bucket
 	for _, g := range Granularities() {
-		bucket, err := b.bucket(g, run, totals, current)
+		bucket, err := c.bucket(g, run, totals, current)
 		if err != nil {
 			return nil, fmt.Errorf("cannot sum up the %s from %s: %w", g, bucket.Start.Format(time.RFC3339), err)
 		}
@@ -119,7 +119,7 @@ func (b Bill) buckets(run Run, totals []Total, current currentFunc) ([]Bucket, e
 	return buckets, nil
 }
 
-func (b Bill) bucket(g Granularity, run Run, totals []Total, current currentFunc) (Bucket, error) {
+func (c Calculator) bucket(g Granularity, run Run, totals []Total, current currentFunc) (Bucket, error) {
 	bucket := Bucket{Granularity: g}
 	bucket.Start, bucket.End = g.Span(run.Hour)
 
@@ -130,8 +130,8 @@ func (b Bill) bucket(g Granularity, run Run, totals []Total, current currentFunc
 		if share.Current, err = current(total, g); err != nil {
 			return bucket, err
 		}
-		if total.Source == meter.Subscription && b.fee != nil {
-			if share.Projected, err = b.fee.Amount(bucket.Start, bucket.End); err != nil {
+		if total.Source == meter.Subscription && c.fee != nil {
+			if share.Projected, err = c.fee.Amount(bucket.Start, bucket.End); err != nil {
 				return bucket, err
 			}
 			bucket.Projected = share.Projected

@@ -23,7 +23,7 @@ func totals(buckets []Bucket) map[Granularity]bucketTotals {
 }
 
 // recordedFee sums the fee rows that the database would hold after run r.
-func recordedFee(t *testing.T, bill Bill, r Run) []Total {
+func recordedFee(t *testing.T, bill Calculator, r Run) []Total {
 	t.Helper()
 	sums := map[Granularity]money.Micros{}
 	for _, g := range Granularities() {
@@ -42,7 +42,7 @@ func recordedFee(t *testing.T, bill Bill, r Run) []Total {
 	return []Total{{Source: meter.Subscription, Hour: sums[Hour], Day: sums[Day], Month: sums[Month]}}
 }
 
-// TestFeeBuckets checks that FromRecorded and FromCalculator both return the
+// TestFeeBuckets checks that FromRecorded and FromTerms both return the
 // expected totals for the current hour, day and month.
 //
 // Amounts are in micros (millionths of a currency unit). A tick is one fee period,
@@ -53,38 +53,38 @@ func TestFeeBuckets(t *testing.T) {
 	halfHours := Terms{Fee: fee(tick.ActivatedAt, "30m", 500000)}
 	cases := map[string]struct {
 		reason string
-		bill   Bill
+		bill   Calculator
 		hour   string
 		want   map[Granularity]bucketTotals
 	}{
 		"Hourly": {
 			reason: "Four ticks have passed; the day has 15 and the month 711.",
-			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), hour: "2026-04-01T13:00:00Z",
+			bill:   NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), hour: "2026-04-01T13:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {0, 40000000}, Day: {160000000, 600000000}, Month: {160000000, 28440000000}},
 		},
 		"Daily": {
 			reason: "The tick at the next midnight belongs to the current day.",
-			bill:   NewBill(daily, since("2026-03-05T10:20:30Z"), false), hour: "2026-03-07T09:00:00Z",
+			bill:   NewCalculator(daily, since("2026-03-05T10:20:30Z"), false), hour: "2026-03-07T09:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {0, 24000000}, Month: {37658333, 637658333}},
 		},
 		"Deactivated": {
 			reason: "Nothing is projected after the closing tick.",
-			bill:   NewBill(daily, between("2026-03-05T10:20:30Z", "2026-03-07T08:30:00Z"), false), hour: "2026-03-07T09:00:00Z",
+			bill:   NewCalculator(daily, between("2026-03-05T10:20:30Z", "2026-03-07T08:30:00Z"), false), hour: "2026-03-07T09:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {0, 24000000}, Month: {37658333, 61658333}},
 		},
 		"HalfHourly": {
 			reason: "Each hour has two ticks.",
-			bill:   NewBill(halfHours, since("2026-03-01T09:10:00Z"), false), hour: "2026-03-01T11:00:00Z",
+			bill:   NewCalculator(halfHours, since("2026-03-01T09:10:00Z"), false), hour: "2026-03-01T11:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {0, 1000000}, Day: {1500000, 14500000}, Month: {1500000, 734500000}},
 		},
 		"DeactivatedLastMonth": {
 			reason: "Buckets after the end of billing are empty.",
-			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), hour: "2026-05-02T00:00:00Z",
+			bill:   NewCalculator(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), hour: "2026-05-02T00:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {}, Month: {}},
 		},
 		"FreeOffering": {
 			reason: "An Offering without a fee or meters has three empty buckets.",
-			bill:   NewBill(Terms{}, since("2026-04-01T09:00:00Z"), true), hour: "2026-04-01T13:00:00Z",
+			bill:   NewCalculator(Terms{}, since("2026-04-01T09:00:00Z"), true), hour: "2026-04-01T13:00:00Z",
 			want: map[Granularity]bucketTotals{Hour: {}, Day: {}, Month: {}},
 		},
 	}
@@ -98,7 +98,7 @@ func TestFeeBuckets(t *testing.T) {
 			if diff := cmp.Diff(tc.want, totals(recorded)); diff != "" {
 				t.Errorf("%s\nFromRecorded(...): -want, +got:\n%s", tc.reason, diff)
 			}
-			calculated, err := tc.bill.FromCalculator(r)
+			calculated, err := tc.bill.FromTerms(r)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -112,7 +112,7 @@ func TestFeeBuckets(t *testing.T) {
 // TestBuckets combines stored usage with a fee of 40.00 an hour from 09:00 on 1
 // April. The projection covers 15 hours of the day and 711 of the month.
 func TestBuckets(t *testing.T) {
-	bill := NewBill(both, since("2026-04-01T09:00:00Z"), true)
+	bill := NewCalculator(both, since("2026-04-01T09:00:00Z"), true)
 	recorded := []Total{
 		{Source: meter.NetworkGb, Hour: 5, Day: 7},
 		{Source: meter.RAMGbHour},
@@ -143,11 +143,11 @@ func TestBuckets(t *testing.T) {
 }
 
 func TestBucketOverflow(t *testing.T) {
-	bill := NewBill(Terms{Fee: fee(tick.ActivatedAt, "1h", money.Max/10)}, since("2026-04-01T09:00:00Z"), false)
+	bill := NewCalculator(Terms{Fee: fee(tick.ActivatedAt, "1h", money.Max/10)}, since("2026-04-01T09:00:00Z"), false)
 	if _, err := bill.FromRecorded(run("2026-04-01T10:00:00Z"), nil); !errors.Is(err, money.ErrOverflow) {
 		t.Errorf("FromRecorded(overflowing projection): want %v, got %v", money.ErrOverflow, err)
 	}
-	bill = NewBill(usage, since("2026-04-01T09:00:00Z"), true)
+	bill = NewCalculator(usage, since("2026-04-01T09:00:00Z"), true)
 	recorded := []Total{{Source: meter.CPUHour, Day: money.Max}, {Source: meter.GPUHour, Day: 1}}
 	if _, err := bill.FromRecorded(run("2026-04-01T10:00:00Z"), recorded); !errors.Is(err, money.ErrOverflow) {
 		t.Errorf("FromRecorded(overflowing sum): want %v, got %v", money.ErrOverflow, err)
@@ -180,15 +180,15 @@ func TestSpan(t *testing.T) {
 func TestEndedBy(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		bill   Bill
+		bill   Calculator
 		start  string
 		want   bool
 	}{
-		"Active":                  {"An active Subscription is still charged.", NewBill(hourly, since("2026-04-01T09:00:00Z"), false), "2026-05-01T00:00:00Z", false},
-		"BeforeClosingTick":       {"The closing tick is still due.", NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), false), "2026-04-30T23:30:00Z", false},
-		"AtClosingTick":           {"A boundary belongs to the hour that it ends.", NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), "2026-05-01T00:00:00Z", true},
-		"UsageBeforeDeactivation": {"Usage is charged up to the deactivation.", NewBill(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-04-30T23:00:00Z", false},
-		"UsageAfterDeactivation":  {"Without a fee, billing stops at the deactivation.", NewBill(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-05-01T00:00:00Z", true},
+		"Active":                  {"An active Subscription is still charged.", NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), "2026-05-01T00:00:00Z", false},
+		"BeforeClosingTick":       {"The closing tick is still due.", NewCalculator(hourly, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), false), "2026-04-30T23:30:00Z", false},
+		"AtClosingTick":           {"A boundary belongs to the hour that it ends.", NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), "2026-05-01T00:00:00Z", true},
+		"UsageBeforeDeactivation": {"Usage is charged up to the deactivation.", NewCalculator(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-04-30T23:00:00Z", false},
+		"UsageAfterDeactivation":  {"Without a fee, billing stops at the deactivation.", NewCalculator(usage, between("2026-04-01T09:00:00Z", "2026-04-30T23:30:00Z"), true), "2026-05-01T00:00:00Z", true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

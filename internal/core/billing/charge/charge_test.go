@@ -87,7 +87,7 @@ func TestNewTerms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if NewBill(terms, since("2026-03-05T10:00:00Z"), true).Metered() {
+	if NewCalculator(terms, since("2026-03-05T10:00:00Z"), true).Metered() {
 		t.Error("Metered() = true with only the subscription meter, want false")
 	}
 }

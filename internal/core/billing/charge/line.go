@@ -36,19 +36,19 @@ type Line struct {
 }
 
 // Line prices one allocation for one meter, of which it must have a reading. The lines of
-// an hour add up to the row that [Bill.ClosedRows] returns.
-func (b Bill) Line(a *Allocation, window time.Time, m Meter, books PriceBooks) (Line, error) {
+// an hour add up to the row that [Calculator.ClosedRows] returns.
+func (c Calculator) Line(a *Allocation, window time.Time, m Meter, books PriceBooks) (Line, error) {
 	var acc Accumulator
 	quantity := func(basis pricing.Basis) *big.Rat {
 		t := Tally{meters: Meters{{Name: m.Name, Basis: basis}}}
-		acc.Add(&t, a, b.active, window)
+		acc.Add(&t, a, c.active, window)
 		if usage := acc.usage(&t, m.Name); len(usage) > 0 {
 			return usage[0].Quantity
 		}
 		return new(big.Rat)
 	}
 	l := Line{Start: a.Start, End: a.End, BookID: a.BookID, Used: quantity(pricing.BasisUsage), Quantity: quantity(m.Basis), Amount: new(big.Rat)}
-	l.SpanSeconds, l.WholeSeconds = a.billable(b.active, window)
+	l.SpanSeconds, l.WholeSeconds = a.billable(c.active, window)
 	l.Rate, l.Rated = books[a.BookID].Rates[m.Name]
 
 	r := &a.Readings[slices.IndexFunc(a.Readings, func(r Reading) bool { return r.Meter.Name == m.Name })]

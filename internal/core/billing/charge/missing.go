@@ -8,13 +8,13 @@ import (
 
 // MissingObjectGates are the checks that decide when a Subscription is fully
 // charged if its Kubernetes object is gone, for example after a forced deletion.
-// They produce the same charges as a normal deletion ([ReleaseGates]). Once those
+// They produce the same charges as a normal deletion ([FinalizerGates]). Once those
 // are final they do not wait for the Offering's minimum term (minPeriods), which
 // only delays the removal of the object.
 var MissingObjectGates = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 
-func minPeriodsPassedOrFullyCharged(in ReleaseInput) Blocker {
-	if in.Bill != nil && in.Bill.EndedBy(in.Bill.finalEnd(in.Run)) {
+func minPeriodsPassedOrFullyCharged(in FinalizerInput) Blocker {
+	if in.Calculator != nil && in.Calculator.EndedBy(in.Calculator.finalEnd(in.Run)) {
 		return Blocker{}
 	}
 	return minPeriodsPassed(in)
@@ -30,8 +30,8 @@ func (w Windows) Before(t time.Time) Windows {
 // copy restored from a backup. The original is charged only for the hours in w,
 // and the copy for later ones.
 func SupersededGates(w Windows) Chain {
-	final := func(in ReleaseInput) Blocker {
-		if w.Count() == 0 || in.Bill != nil && in.Bill.Final(in.Run, w.End.Add(-hour.Length)) {
+	final := func(in FinalizerInput) Blocker {
+		if w.Count() == 0 || in.Calculator != nil && in.Calculator.Final(in.Run, w.End.Add(-hour.Length)) {
 			return Blocker{}
 		}
 		return Blocker{GateFinalized, "Charges not finalized up to the activation of the restored copy"}

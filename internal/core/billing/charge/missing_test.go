@@ -22,7 +22,7 @@ func TestGatesWithoutObject(t *testing.T) {
 		t.Fatal(err)
 	}
 	period := tick.ActivePeriod{ActivatedAt: clock(0), DeactivatedAt: clock(1)}
-	bill := charge.NewBill(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: meter.CPUHour}}}, period, true)
+	bill := charge.NewCalculator(charge.Terms{Fee: &fee, Meters: []charge.Meter{{Name: meter.CPUHour}}}, period, true)
 	supersededAt := func(at time.Time) charge.Chain {
 		return charge.SupersededGates(charge.Windows{First: clock(0), End: clock(6)}.Before(at))
 	}
@@ -43,7 +43,7 @@ func TestGatesWithoutObject(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			run := charge.Run{Hour: clock(8), FinalBefore: clock(tc.finalBefore)}
-			if got := tc.gates.Check(charge.ReleaseInput{Run: run, ActivePeriod: period, Bill: &bill, Failure: tc.failure}); got.Gate != tc.want {
+			if got := tc.gates.Check(charge.FinalizerInput{Run: run, ActivePeriod: period, Calculator: &bill, Failure: tc.failure}); got.Gate != tc.want {
 				t.Errorf("Gate: want %q, got %+v", tc.want, got)
 			}
 		})

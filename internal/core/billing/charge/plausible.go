@@ -19,9 +19,9 @@ const DefaultMaxAmount money.Micros = 1_000_000_000_000_000
 
 // CheckPlausible validates the number and amounts of the rows computed for the
 // given number of hours. The error wraps [ErrImplausible].
-func (b Bill) CheckPlausible(rows []Row, hours int, maxAmount money.Micros) error {
-	if limit := hours * b.SourceCount(); len(rows) > limit {
-		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, b.SourceCount(), ErrImplausible)
+func (c Calculator) CheckPlausible(rows []Row, hours int, maxAmount money.Micros) error {
+	if limit := hours * c.SourceCount(); len(rows) > limit {
+		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, c.SourceCount(), ErrImplausible)
 	}
 	for _, row := range rows {
 		if row.Amount > maxAmount {

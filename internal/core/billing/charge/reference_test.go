@@ -29,8 +29,8 @@ func randomHour(r *rand.Rand) time.Time {
 	return begin.Add(time.Duration(r.IntN(int(end.Sub(begin)/time.Hour))) * time.Hour)
 }
 
-// billOf converts a reference Subscription to a Bill.
-func billOf(t *testing.T, s reference.Subscription) Bill {
+// billOf converts a reference Subscription to a Calculator.
+func billOf(t *testing.T, s reference.Subscription) Calculator {
 	t.Helper()
 	var f *tick.Terms
 	if s.Fee != nil {
@@ -48,7 +48,7 @@ func billOf(t *testing.T, s reference.Subscription) Bill {
 	for _, src := range s.Sources {
 		hasSources = hasSources || !Source(src).Ignored()
 	}
-	return NewBill(terms, tick.ActivePeriod{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
+	return NewCalculator(terms, tick.ActivePeriod{ActivatedAt: s.Activated, DeactivatedAt: s.Deactivated}, hasSources)
 }
 
 // sumUsage returns the billable usage of the allocations that s selects.
@@ -185,8 +185,8 @@ func TestTotalFeeAgreesWithReference(t *testing.T) {
 		if now.FinalBefore.After(now.Hour) {
 			now.FinalBefore = now.Hour
 		}
-		input := ReleaseInput{Run: now, ActivePeriod: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
-		if blocker := ReleaseGates.Check(input); blocker != (Blocker{}) {
+		input := FinalizerInput{Run: now, ActivePeriod: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Calculator: &bill}
+		if blocker := FinalizerGates.Check(input); blocker != (Blocker{}) {
 			t.Fatalf("case %d: %+v", n, blocker)
 		}
 

@@ -32,7 +32,7 @@ type Details struct {
 	// contains it and it is prorated.
 	ProratedSeconds int64 `json:"proratedSeconds,omitempty"`
 
-	// CloseOut marks a row that was written in advance by [Bill.CloseOut].
+	// CloseOut marks a row that was written in advance by [Calculator.CloseOut].
 	CloseOut bool `json:"closeOut,omitempty"`
 
 	// Books is the breakdown of a row that was priced by several PriceBooks.
@@ -67,30 +67,30 @@ var quantityScale = new(big.Int).Exp(big.NewInt(10), big.NewInt(QuantityDigits),
 // ClosedRows returns the rows of an hour that has ended: one for the fee, even if
 // its amount is zero, and one per meter that has usage and a rate. feeCurrency is
 // the active PriceBook's currency, which applies unless the terms set one.
-func (b Bill) ClosedRows(run Run, window time.Time, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
-	return b.rows(window, window.Add(hour.Length), usage, books, feeCurrency, b.Final(run, window))
+func (c Calculator) ClosedRows(run Run, window time.Time, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
+	return c.rows(window, window.Add(hour.Length), usage, books, feeCurrency, c.Final(run, window))
 }
 
 // CurrentRows returns the provisional rows of the hour in progress. The fee is
 // zero until the hour closes.
-func (b Bill) CurrentRows(run Run, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
-	return b.rows(run.Hour, run.Hour, usage, books, feeCurrency, false)
+func (c Calculator) CurrentRows(run Run, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
+	return c.rows(run.Hour, run.Hour, usage, books, feeCurrency, false)
 }
 
-func (b Bill) rows(window, feeEnd time.Time, usage []Usage, books PriceBooks, feeCurrency string, final bool) ([]Row, error) {
-	rows := make([]Row, 0, 1+len(b.terms.Meters))
-	if b.fee != nil {
-		row, err := b.feeRow(window, feeEnd, feeCurrency)
+func (c Calculator) rows(window, feeEnd time.Time, usage []Usage, books PriceBooks, feeCurrency string, final bool) ([]Row, error) {
+	rows := make([]Row, 0, 1+len(c.terms.Meters))
+	if c.fee != nil {
+		row, err := c.feeRow(window, feeEnd, feeCurrency)
 		if err != nil {
 			return nil, fmt.Errorf("cannot charge %s of hour %s: %w", meter.Subscription, window.Format(time.RFC3339), err)
 		}
 		row.Finalized = final
 		rows = append(rows, row)
 	}
-	if !b.metered {
+	if !c.metered {
 		return rows, nil
 	}
-	for _, m := range b.terms.Meters {
+	for _, m := range c.terms.Meters {
 		row, used, err := m.row(window, usage, books)
 		if err != nil {
 			return nil, fmt.Errorf("cannot charge %s of hour %s: %w", m.Name, window.Format(time.RFC3339), err)
@@ -103,15 +103,15 @@ func (b Bill) rows(window, feeEnd time.Time, usage []Usage, books PriceBooks, fe
 	return rows, nil
 }
 
-func (b Bill) feeRow(window, end time.Time, currency string) (Row, error) {
-	due, err := b.fee.Due(window, end)
+func (c Calculator) feeRow(window, end time.Time, currency string) (Row, error) {
+	due, err := c.fee.Due(window, end)
 	if err != nil {
 		return Row{}, err
 	}
-	if b.terms.FeeCurrency != "" {
-		currency = b.terms.FeeCurrency
+	if c.terms.FeeCurrency != "" {
+		currency = c.terms.FeeCurrency
 	}
-	price := b.terms.Fee.PriceMicros
+	price := c.terms.Fee.PriceMicros
 	return Row{
 		Window:    window,
 		Source:    meter.Subscription,

@@ -158,7 +158,7 @@ func TestUsageRows(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			window := at("2026-03-05T10:00:00Z")
-			bill := NewBill(Terms{Meters: []Meter{tc.meter}}, since("2026-03-05T10:15:00Z"), true)
+			bill := NewCalculator(Terms{Meters: []Meter{tc.meter}}, since("2026-03-05T10:15:00Z"), true)
 			for i := range tc.want {
 				tc.want[i].Window, tc.want[i].Source, tc.want[i].Finalized = window, tc.meter.Name, true
 			}
@@ -177,7 +177,7 @@ func TestUsageRows(t *testing.T) {
 // from 10:20:30 to midnight: 49,170 of 86,400 seconds, or 13.658333.
 func TestFeeRows(t *testing.T) {
 	price := money.Micros(24000000)
-	bill := NewBill(Terms{Fee: fee(tick.DayBoundary, "1", price)}, since("2026-03-05T10:20:30Z"), false)
+	bill := NewCalculator(Terms{Fee: fee(tick.DayBoundary, "1", price)}, since("2026-03-05T10:20:30Z"), false)
 	row := func(window string, amount money.Micros, ticks string, final bool, details Details) []Row {
 		return []Row{{
 			Window: at(window), Source: meter.Subscription, Amount: amount, Quantity: rat(ticks),
@@ -245,7 +245,7 @@ func TestOverflowIsParked(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			bill := NewBill(Terms{Meters: []Meter{tc.meter}}, since("2026-03-05T10:00:00Z"), true)
+			bill := NewCalculator(Terms{Meters: []Meter{tc.meter}}, since("2026-03-05T10:00:00Z"), true)
 			_, err := bill.ClosedRows(run("2026-03-05T11:00:00Z"), window, used(1, 3600, 3600, map[meter.Name]string{meter.CPUHour: tc.cores}), books, "")
 			if !errors.Is(err, money.ErrOverflow) || !IsParked(err) {
 				t.Errorf("%s\nClosedRows(): want parked with %v, got %v", tc.reason, money.ErrOverflow, err)
@@ -255,7 +255,7 @@ func TestOverflowIsParked(t *testing.T) {
 }
 
 func TestPlausible(t *testing.T) {
-	bill := NewBill(Terms{Fee: fee(tick.ActivatedAt, "1h", 1)}, since("2026-03-05T10:00:00Z"), false)
+	bill := NewCalculator(Terms{Fee: fee(tick.ActivatedAt, "1h", 1)}, since("2026-03-05T10:00:00Z"), false)
 	row := func(amount money.Micros) Row { return Row{Source: meter.Subscription, Amount: amount} }
 	cases := map[string]struct {
 		reason string

@@ -142,8 +142,8 @@ func (sc *scenario) steps(t *testing.T, s *fakeStore, pinned, clock time.Time, b
 		}
 		return rows
 	}
-	input := ReleaseInput{Run: run, ActivePeriod: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Bill: &bill}
-	releasable := !sub.Deactivated.IsZero() && ReleaseGates.Check(input) == Blocker{}
+	input := FinalizerInput{Run: run, ActivePeriod: tick.ActivePeriod{ActivatedAt: sub.Activated, DeactivatedAt: sub.Deactivated}, Calculator: &bill}
+	releasable := !sub.Deactivated.IsZero() && FinalizerGates.Check(input) == Blocker{}
 
 	windows := bill.Windows(run, s.watermark)
 	var steps []step

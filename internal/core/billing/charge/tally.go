@@ -89,16 +89,16 @@ type Accumulator struct {
 	powers                                        []*big.Int
 }
 
-func (c *Accumulator) pow10(n int) *big.Int {
-	for len(c.powers) <= n {
-		c.powers = append(c.powers, new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(len(c.powers))), nil))
+func (acc *Accumulator) pow10(n int) *big.Int {
+	for len(acc.powers) <= n {
+		acc.powers = append(acc.powers, new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(len(acc.powers))), nil))
 	}
-	return c.powers[n]
+	return acc.powers[n]
 }
 
 // Add adds to t the part of a during which the Subscription was active, within the hour
 // that starts at window. It must agree with usage.sql in package postgres.
-func (c *Accumulator) Add(t *Tally, a *Allocation, active tick.ActivePeriod, window time.Time) {
+func (acc *Accumulator) Add(t *Tally, a *Allocation, active tick.ActivePeriod, window time.Time) {
 	span, whole := a.billable(active, window)
 	if span == 0 {
 		return
@@ -117,46 +117,46 @@ func (c *Accumulator) Add(t *Tally, a *Allocation, active tick.ActivePeriod, win
 			seconds = whole
 		}
 		if r.HasRequest {
-			if b := t.meters.Basis(r.Meter.Name); b != pricing.BasisUsage && b.ChargesRequest(c.exceeds(&r.Requested, whole, value, seconds)) {
+			if b := t.meters.Basis(r.Meter.Name); b != pricing.BasisUsage && b.ChargesRequest(acc.exceeds(&r.Requested, whole, value, seconds)) {
 				value, seconds = &r.Requested, whole
 			}
 		}
-		c.addProduct(t.sum(r.Meter.Name, a.BookID, share*r.Meter.SumPerUnit()), value, seconds*span)
+		acc.addProduct(t.sum(r.Meter.Name, a.BookID, share*r.Meter.SumPerUnit()), value, seconds*span)
 	}
 }
 
 // addProduct adds value × factor to sum.
-func (c *Accumulator) addProduct(sum, value *Scaled, factor int64) {
+func (acc *Accumulator) addProduct(sum, value *Scaled, factor int64) {
 	if value.Int.Sign() == 0 {
 		return
 	}
-	term := c.product.Mul(&value.Int, c.factor.SetInt64(factor))
+	term := acc.product.Mul(&value.Int, acc.factor.SetInt64(factor))
 	if value.Digits > sum.Digits {
-		sum.Int.Mul(&sum.Int, c.pow10(value.Digits-sum.Digits))
+		sum.Int.Mul(&sum.Int, acc.pow10(value.Digits-sum.Digits))
 		sum.Digits = value.Digits
 	} else if value.Digits < sum.Digits {
-		term.Mul(term, c.pow10(sum.Digits-value.Digits))
+		term.Mul(term, acc.pow10(sum.Digits-value.Digits))
 	}
 	sum.Int.Add(&sum.Int, term)
 }
 
 // exceeds reports whether a × aSeconds is greater than b × bSeconds.
-func (c *Accumulator) exceeds(a *Scaled, aSeconds int64, b *Scaled, bSeconds int64) bool {
-	c.product.Mul(&a.Int, c.factor.SetInt64(aSeconds)).Mul(&c.product, c.pow10(b.Digits))
-	c.quotient.Mul(&b.Int, c.factor.SetInt64(bSeconds)).Mul(&c.quotient, c.pow10(a.Digits))
-	return c.product.Cmp(&c.quotient) > 0
+func (acc *Accumulator) exceeds(a *Scaled, aSeconds int64, b *Scaled, bSeconds int64) bool {
+	acc.product.Mul(&a.Int, acc.factor.SetInt64(aSeconds)).Mul(&acc.product, acc.pow10(b.Digits))
+	acc.quotient.Mul(&b.Int, acc.factor.SetInt64(bSeconds)).Mul(&acc.quotient, acc.pow10(a.Digits))
+	return acc.product.Cmp(&acc.quotient) > 0
 }
 
 // denominator returns what p.sum.Int must be divided by. It is valid until the next call.
-func (c *Accumulator) denominator(p *tallyPart) *big.Int {
-	return c.divisor.Mul(c.pow10(p.sum.Digits), c.factor.SetInt64(p.divisor))
+func (acc *Accumulator) denominator(p *tallyPart) *big.Int {
+	return acc.divisor.Mul(acc.pow10(p.sum.Digits), acc.factor.SetInt64(p.divisor))
 }
 
-func (c *Accumulator) usage(t *Tally, name meter.Name) []Usage {
+func (acc *Accumulator) usage(t *Tally, name meter.Name) []Usage {
 	var usage []Usage
 	for i := range t.parts {
 		if p := &t.parts[i]; p.meter == name {
-			usage = append(usage, Usage{Meter: name, BookID: p.bookID, Quantity: new(big.Rat).SetFrac(&p.sum.Int, c.denominator(p))})
+			usage = append(usage, Usage{Meter: name, BookID: p.bookID, Quantity: new(big.Rat).SetFrac(&p.sum.Int, acc.denominator(p))})
 		}
 	}
 	return usage

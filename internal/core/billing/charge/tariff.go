@@ -31,10 +31,10 @@ func (t *Tariff) selectBook(id int64) (err error) {
 	return err
 }
 
-// Price calls add with the charge that [Bill.ClosedRows] gives for one meter, split as by
+// Price calls add with the charge that [Calculator.ClosedRows] gives for one meter, split as by
 // [Row.EachCurrency]. Usage without a rate costs nothing. It returns [money.ErrOverflow]
 // or the error of add.
-func (c *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string, amount money.Micros) error) error {
+func (acc *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string, amount money.Micros) error) error {
 	var only *tallyPart
 	for i := range t.parts {
 		switch p := &t.parts[i]; {
@@ -42,7 +42,7 @@ func (c *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string, 
 		case only == nil:
 			only = p
 		default:
-			row, _, err := tariff.row(time.Time{}, c.usage(t, tariff.Name), tariff.Books)
+			row, _, err := tariff.row(time.Time{}, acc.usage(t, tariff.Name), tariff.Books)
 			if err != nil {
 				return err
 			}
@@ -55,11 +55,11 @@ func (c *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string, 
 	if err := tariff.selectBook(only.bookID); err != nil {
 		return err
 	}
-	c.product.Mul(&only.sum.Int, c.factor.SetInt64(int64(tariff.price)))
+	acc.product.Mul(&only.sum.Int, acc.factor.SetInt64(int64(tariff.price)))
 	// Two divisions by one machine word are faster than one by their product.
-	c.quotient.QuoRem(&c.product, c.pow10(only.sum.Digits), &c.remainder)
-	c.quotient.QuoRem(&c.quotient, c.divisor.SetInt64(only.divisor), &c.remainder)
-	amount, err := money.FromInt(&c.quotient)
+	acc.quotient.QuoRem(&acc.product, acc.pow10(only.sum.Digits), &acc.remainder)
+	acc.quotient.QuoRem(&acc.quotient, acc.divisor.SetInt64(only.divisor), &acc.remainder)
+	amount, err := money.FromInt(&acc.quotient)
 	if err != nil {
 		return err
 	}
@@ -68,12 +68,12 @@ func (c *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string, 
 
 // Quantity returns the quantity of the charge for one meter, at the precision of
 // [DecimalQuantity]. It omits usage without a rate.
-func (c *Accumulator) Quantity(t *Tally, tariff *Tariff) *big.Int {
+func (acc *Accumulator) Quantity(t *Tally, tariff *Tariff) *big.Int {
 	sum, divisor := new(big.Int), big.NewInt(1) // A fraction that is not reduced.
 	for i := range t.parts {
 		if p := &t.parts[i]; p.meter == tariff.Name && tariff.Books.rated(Usage{Meter: p.meter, BookID: p.bookID}) {
-			denominator := c.denominator(p)
-			sum.Mul(sum, denominator).Add(sum, c.product.Mul(&p.sum.Int, divisor))
+			denominator := acc.denominator(p)
+			sum.Mul(sum, denominator).Add(sum, acc.product.Mul(&p.sum.Int, divisor))
 			divisor.Mul(divisor, denominator)
 		}
 	}

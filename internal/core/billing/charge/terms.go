@@ -66,76 +66,76 @@ func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 	return terms, nil
 }
 
-// A Bill applies terms to the active period of one Subscription.
-type Bill struct {
+// A Calculator computes the charges of one Subscription from its terms and active period.
+type Calculator struct {
 	terms   Terms
 	active  tick.ActivePeriod
 	fee     *tick.Fee
 	metered bool
 }
 
-// NewBill returns the bill for an active period. Usage is charged only if the
+// NewCalculator returns the calculator for an active period. Usage is charged only if the
 // terms have meters and hasSources is true, meaning that the Subscription has a
 // usage source that is not ignored.
-func NewBill(terms Terms, active tick.ActivePeriod, hasSources bool) Bill {
-	b := Bill{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0}
+func NewCalculator(terms Terms, active tick.ActivePeriod, hasSources bool) Calculator {
+	c := Calculator{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0}
 	if terms.Fee != nil {
 		fee := terms.Fee.Apply(active)
-		b.fee = &fee
+		c.fee = &fee
 	}
-	return b
+	return c
 }
 
 // Metered reports whether usage is charged. If so, an hour's charges cannot be
 // finalized before its measured usage is.
-func (b Bill) Metered() bool { return b.metered }
+func (c Calculator) Metered() bool { return c.metered }
 
 // SharesIdle reports whether the Subscription pays a share of idle cost.
-func (b Bill) SharesIdle() bool { return b.terms.ShareIdle && b.metered }
+func (c Calculator) SharesIdle() bool { return c.terms.ShareIdle && c.metered }
 
-// Meters returns the meters of the terms. The usage that is passed to a [Bill] must be
+// Meters returns the meters of the terms. The usage that is passed to a [Calculator] must be
 // summed on their bases.
-func (b Bill) Meters() Meters { return b.terms.Meters }
+func (c Calculator) Meters() Meters { return c.terms.Meters }
 
 // Meter returns the named meter, or false if it is not charged.
-func (b Bill) Meter(name meter.Name) (Meter, bool) {
-	i := slices.IndexFunc(b.terms.Meters, func(m Meter) bool { return m.Name == name })
-	if i < 0 || !b.metered {
+func (c Calculator) Meter(name meter.Name) (Meter, bool) {
+	i := slices.IndexFunc(c.terms.Meters, func(m Meter) bool { return m.Name == name })
+	if i < 0 || !c.metered {
 		return Meter{}, false
 	}
-	return b.terms.Meters[i], true
+	return c.terms.Meters[i], true
 }
 
 // Fee returns the fee's terms and schedule, or false if there is no fee.
-func (b Bill) Fee() (tick.Terms, tick.Fee, bool) {
-	if b.fee == nil {
+func (c Calculator) Fee() (tick.Terms, tick.Fee, bool) {
+	if c.fee == nil {
 		return tick.Terms{}, tick.Fee{}, false
 	}
-	return *b.terms.Fee, *b.fee, true
+	return *c.terms.Fee, *c.fee, true
 }
 
 // SourceCount returns the maximum number of rows per hour.
-func (b Bill) SourceCount() int {
+func (c Calculator) SourceCount() int {
 	n := 0
-	if b.fee != nil {
+	if c.fee != nil {
 		n++
 	}
-	if b.metered {
-		n += len(b.terms.Meters)
+	if c.metered {
+		n += len(c.terms.Meters)
 	}
 	return n
 }
 
 // end returns when billing stops: at the end of the last fee period or, without a
 // fee, at the deactivation. It returns false while the Subscription is active.
-func (b Bill) end() (time.Time, bool) {
-	if !b.active.Ended() {
+func (c Calculator) end() (time.Time, bool) {
+	if !c.active.Ended() {
 		return time.Time{}, false
 	}
-	if b.fee == nil {
-		return b.active.DeactivatedAt.UTC().Truncate(time.Second), true
+	if c.fee == nil {
+		return c.active.DeactivatedAt.UTC().Truncate(time.Second), true
 	}
-	return b.fee.Snap()
+	return c.fee.Snap()
 }
 
 // hourAtOrAfter rounds t up to a whole hour.

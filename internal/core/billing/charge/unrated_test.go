@@ -16,10 +16,10 @@ func TestUnrated(t *testing.T) {
 	books := PriceBooks{1: {ID: 1, Currency: "EUR", Rates: Rates{meter.CPUHour: 0}}}
 	cores := map[meter.Name]string{meter.CPUHour: "1"}
 	memory := map[meter.Name]string{meter.RAMGbHour: "1"}
-	bill := NewBill(Terms{Meters: []Meter{{Name: meter.CPUHour}, {Name: meter.RAMGbHour, Margin: money.Margin{}}}}, since("2026-04-01T09:00:00Z"), true)
+	bill := NewCalculator(Terms{Meters: []Meter{{Name: meter.CPUHour}, {Name: meter.RAMGbHour, Margin: money.Margin{}}}}, since("2026-04-01T09:00:00Z"), true)
 	cases := map[string]struct {
 		reason string
-		bill   Bill
+		bill   Calculator
 		usage  []Usage
 		want   []meter.Name
 	}{
@@ -27,7 +27,7 @@ func TestUnrated(t *testing.T) {
 		"NoRate":      {"The PriceBook has no memory rate.", bill, used(1, 3600, 1, memory), []meter.Name{meter.RAMGbHour}},
 		"NoBook":      {"The allocation has no PriceBook.", bill, used(0, 3600, 1, cores), []meter.Name{meter.CPUHour}},
 		"NothingUsed": {"Zero usage needs no rate.", bill, used(0, 3600, 1, nil), nil},
-		"FeeOnly":     {"A bill without meters needs no rates.", NewBill(hourly, since("2026-04-01T09:00:00Z"), true), used(0, 3600, 1, cores), nil},
+		"FeeOnly":     {"A bill without meters needs no rates.", NewCalculator(hourly, since("2026-04-01T09:00:00Z"), true), used(0, 3600, 1, cores), nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

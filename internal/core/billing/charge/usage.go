@@ -17,14 +17,14 @@ type Usage struct {
 	Quantity *big.Rat
 }
 
-// Unrated returns the bill's meters that have usage without a rate. That usage is
+// Unrated returns the meters that have usage without a rate. That usage is
 // not billed, so callers should report it.
-func (b Bill) Unrated(usage []Usage, books PriceBooks) []meter.Name {
-	if !b.metered {
+func (c Calculator) Unrated(usage []Usage, books PriceBooks) []meter.Name {
+	if !c.metered {
 		return nil
 	}
 	var unrated []meter.Name
-	for _, m := range b.terms.Meters {
+	for _, m := range c.terms.Meters {
 		for _, u := range usage {
 			if u.Meter == m.Name && !books.rated(u) && u.Quantity.Sign() > 0 {
 				unrated = append(unrated, m.Name)

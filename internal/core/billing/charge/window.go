@@ -54,13 +54,13 @@ func (w Windows) Count() int {
 // Windows returns the hours that a run must write. finalizedThrough is the latest
 // final hour, or zero if there is none. The range covers the entire backlog and
 // stops at the end of billing.
-func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
-	w := Windows{First: hour.Of(b.active.ActivatedAt), End: run.Hour}
+func (c Calculator) Windows(run Run, finalizedThrough time.Time) Windows {
+	w := Windows{First: hour.Of(c.active.ActivatedAt), End: run.Hour}
 	if next := finalizedThrough.Add(hour.Length); !finalizedThrough.IsZero() && next.After(w.First) {
 		w.First = next
 	}
 
-	end, ended := b.end()
+	end, ended := c.end()
 	if closed := hourAtOrAfter(end); ended && closed.Before(w.End) {
 		w.End = closed
 	}
@@ -72,13 +72,13 @@ func (b Bill) Windows(run Run, finalizedThrough time.Time) Windows {
 // only a fee is charged, otherwise once the usage is final. All rows of an hour
 // are finalized together, because progress is stored as one timestamp per
 // Subscription, its watermark.
-func (b Bill) Final(run Run, window time.Time) bool {
-	return window.Before(b.finalEnd(run))
+func (c Calculator) Final(run Run, window time.Time) bool {
+	return window.Before(c.finalEnd(run))
 }
 
 // finalEnd returns the end of the hours that the run can finalize.
-func (b Bill) finalEnd(run Run) time.Time {
-	if b.metered && run.FinalBefore.Before(run.Hour) {
+func (c Calculator) finalEnd(run Run) time.Time {
+	if c.metered && run.FinalBefore.Before(run.Hour) {
 		return run.FinalBefore
 	}
 	return run.Hour
@@ -86,9 +86,9 @@ func (b Bill) finalEnd(run Run) time.Time {
 
 // FinalThrough returns the new watermark: the start of the latest final hour in
 // w. It returns false if no hour in w is final.
-func (b Bill) FinalThrough(run Run, w Windows) (time.Time, bool) {
+func (c Calculator) FinalThrough(run Run, w Windows) (time.Time, bool) {
 	end := w.End
-	if f := b.finalEnd(run); f.Before(end) {
+	if f := c.finalEnd(run); f.Before(end) {
 		end = f
 	}
 	if !w.First.Before(end) {

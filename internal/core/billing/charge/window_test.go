@@ -31,89 +31,89 @@ func TestWindows(t *testing.T) {
 	}
 	cases := map[string]struct {
 		reason    string
-		bill      Bill
+		bill      Calculator
 		run       Run
 		watermark string
 		want      want
 	}{
 		"FirstRun": {
 			reason: "The first run starts at the activation hour.",
-			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T10:00:00Z"),
+			bill:   NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T10:00:00Z"),
 			want: want{hours: []string{"09"}, current: true, through: "2026-04-01T09:00:00Z"},
 		},
 		"NextRun": {
 			reason: "Later runs start after the watermark.",
-			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T11:00:00Z"), watermark: "2026-04-01T09:00:00Z",
+			bill:   NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T11:00:00Z"), watermark: "2026-04-01T09:00:00Z",
 			want: want{hours: []string{"10"}, current: true, through: "2026-04-01T10:00:00Z"},
 		},
 		"AfterACrash": {
 			reason: "The 13:00 run catches up on the failed 12:00 run.",
-			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T13:00:00Z"), watermark: "2026-04-01T10:00:00Z",
+			bill:   NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T13:00:00Z"), watermark: "2026-04-01T10:00:00Z",
 			want: want{hours: []string{"11", "12"}, current: true, through: "2026-04-01T12:00:00Z"},
 		},
 		"SameHourAgain": {
 			reason: "A repeated run writes only the hour in progress.",
-			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T13:00:00Z"), watermark: "2026-04-01T12:00:00Z",
+			bill:   NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T13:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{current: true},
 		},
 		"EarlierHourAgain": {
 			reason: "A late retry writes nothing if its hour is already final.",
-			bill:   NewBill(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T11:00:00Z"), watermark: "2026-04-01T12:00:00Z",
+			bill:   NewCalculator(hourly, since("2026-04-01T09:00:00Z"), false), run: run("2026-04-01T11:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{},
 		},
 		"Deactivated": {
 			reason: "No hour after the closing tick is written.",
-			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), run: run("2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
+			bill:   NewCalculator(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), run: run("2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{hours: []string{"13"}, through: "2026-04-01T13:00:00Z"},
 		},
 		"DeactivatedLongAgo": {
 			reason: "A fully charged Subscription gets no more rows.",
-			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), run: run("2026-04-03T00:00:00Z"), watermark: "2026-04-01T13:00:00Z",
+			bill:   NewCalculator(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), false), run: run("2026-04-03T00:00:00Z"), watermark: "2026-04-01T13:00:00Z",
 			want: want{},
 		},
 		"DeactivatedOnTheHour": {
 			reason: "A boundary belongs to the hour it ends.",
-			bill:   NewBill(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T11:00:00Z"), false), run: run("2026-04-01T13:00:00Z"),
+			bill:   NewCalculator(hourly, between("2026-04-01T09:00:00Z", "2026-04-01T11:00:00Z"), false), run: run("2026-04-01T13:00:00Z"),
 			want: want{hours: []string{"09", "10"}, through: "2026-04-01T10:00:00Z"},
 		},
 		"DeactivatedMonthly": {
 			reason: "Hours are written until the closing tick, including the one in progress.",
-			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), run: run("2026-04-15T15:00:00Z"), watermark: "2026-04-15T12:00:00Z",
+			bill:   NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:00:00Z"), false), run: run("2026-04-15T15:00:00Z"), watermark: "2026-04-15T12:00:00Z",
 			want: want{hours: []string{"13", "14"}, current: true, through: "2026-04-15T14:00:00Z"},
 		},
 		"UsageOnlyDeactivated": {
 			reason: "Without a fee, billing stops at the deactivation.",
-			bill:   NewBill(usage, between("2026-04-01T09:20:00Z", "2026-04-01T10:30:00Z"), true), run: run("2026-04-01T13:00:00Z"),
+			bill:   NewCalculator(usage, between("2026-04-01T09:20:00Z", "2026-04-01T10:30:00Z"), true), run: run("2026-04-01T13:00:00Z"),
 			want: want{hours: []string{"09", "10"}, through: "2026-04-01T10:00:00Z"},
 		},
 		"MeteredBeyondTheBoundary": {
 			reason: "Provisional allocations give provisional charges and do not advance the watermark.",
-			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z"), watermark: "2026-04-01T11:00:00Z",
+			bill:   NewCalculator(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T14:00:00Z", "2026-04-01T13:00:00Z"), watermark: "2026-04-01T11:00:00Z",
 			want: want{hours: []string{"12", "13*"}, through: "2026-04-01T12:00:00Z"},
 		},
 		"MeteredFinalized": {
 			reason: "The hour is finalized once the boundary passes it.",
-			bill:   NewBill(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
+			bill:   NewCalculator(both, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), true), run: runWithBoundary("2026-04-01T15:00:00Z", "2026-04-01T14:00:00Z"), watermark: "2026-04-01T12:00:00Z",
 			want: want{hours: []string{"13"}, through: "2026-04-01T13:00:00Z"},
 		},
 		"NothingMeasured": {
 			reason: "Metered charges stay provisional until allocations exist.",
-			bill:   NewBill(both, since("2026-04-01T12:10:00Z"), true), run: Run{Hour: at("2026-04-01T14:00:00Z")},
+			bill:   NewCalculator(both, since("2026-04-01T12:10:00Z"), true), run: Run{Hour: at("2026-04-01T14:00:00Z")},
 			want: want{hours: []string{"12*", "13*"}, current: true},
 		},
 		"SourcesWithoutMeters": {
 			reason: "Usage sources without meters do not delay finalization.",
-			bill:   NewBill(hourly, since("2026-04-01T12:10:00Z"), true), run: Run{Hour: at("2026-04-01T14:00:00Z")},
+			bill:   NewCalculator(hourly, since("2026-04-01T12:10:00Z"), true), run: Run{Hour: at("2026-04-01T14:00:00Z")},
 			want: want{hours: []string{"12", "13"}, current: true, through: "2026-04-01T13:00:00Z"},
 		},
 		"ActivatedInTheHour": {
 			reason: "A newly activated Subscription has only the hour in progress.",
-			bill:   NewBill(hourly, since("2026-04-01T14:10:00Z"), false), run: run("2026-04-01T14:00:00Z"),
+			bill:   NewCalculator(hourly, since("2026-04-01T14:10:00Z"), false), run: run("2026-04-01T14:00:00Z"),
 			want: want{current: true},
 		},
 		"ActivatedLater": {
 			reason: "A retry of an hour before the activation has nothing to write.",
-			bill:   NewBill(hourly, since("2026-04-01T15:10:00Z"), false), run: run("2026-04-01T14:00:00Z"),
+			bill:   NewCalculator(hourly, since("2026-04-01T15:10:00Z"), false), run: run("2026-04-01T14:00:00Z"),
 			want: want{},
 		},
 	}

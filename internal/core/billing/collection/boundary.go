@@ -6,9 +6,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
-// A Boundary is the time before which a charge run treats allocations (OpenCost's
-// usage records) as final. Earlier hours without allocations count as zero usage.
-// With the zero Boundary no hour is final.
+// A Boundary is the time before which a charge run treats allocations as final. Earlier
+// hours without allocations count as zero usage. With the zero Boundary no hour is final.
 type Boundary struct {
 	unbounded bool
 	at        time.Time

@@ -1,6 +1,8 @@
 // Package collection decides which hours an allocation run fetches from OpenCost,
 // the state of each hour afterwards, and which hours are final for billing.
 //
+// An allocation is one of OpenCost's usage records.
+//
 // Decisions are based on the ledger, which has one entry per attempted hour.
 // [Limits.Plan] and [Limits.Boundary] share one definition of a missing hour, so
 // the boundary never passes an hour that is waiting for a backfill. The package

@@ -8,9 +8,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
-// A Workload identifies the subject of an allocation, one of OpenCost's usage
-// records. Name is unique within an hour and aggregation (OpenCost's grouping).
-// Other fields are empty if the aggregation or OpenCost omits them.
+// A Workload identifies the subject of an allocation. Name is unique within an hour and
+// aggregation (OpenCost's grouping). Other fields are empty if the aggregation or
+// OpenCost omits them.
 type Workload struct {
 	Name, Namespace, Pod, Container, Controller, ControllerKind string
 }

@@ -27,9 +27,9 @@ const (
 	MatchOpenCost
 )
 
-// Rules determine how one hour's allocations (OpenCost's usage records) are billed.
-// They are stored with the hour, so final charges stay reproducible when a rule
-// changes. The zero value applies to hours whose collector recorded no rules.
+// Rules determine how one hour's allocations are billed. They are stored with the hour,
+// so final charges stay reproducible when a rule changes. The zero value applies to hours
+// whose collector recorded no rules.
 type Rules struct {
 	// CPUOverWindow is true if CPU usage is averaged over the whole hour, and
 	// false if it is averaged over the allocation's own interval. Two cores used for

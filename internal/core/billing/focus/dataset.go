@@ -81,8 +81,8 @@ func (d *Dataset) Adjustment(a *Adjustment) Row {
 	return r
 }
 
-// Rounding returns the row for the difference between the rounded and the exact
-// amount of a line on a monthly statement (invoice).
+// Rounding returns the row for the difference between the rounded and the exact amount of
+// a line on a monthly statement.
 func (d *Dataset) Rounding(e *Entry) Row {
 	r := d.unpricedRow(e, "rounding")
 	r[fieldClass], r[fieldTags] = "", ""

@@ -13,20 +13,19 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
-// A catalogue indexes the Offerings whose terms may apply in a run. They come from the
-// API server or from the mirror, the database's versioned copy of the objects, which
-// also has deleted ones.
-type catalogue struct {
+// An offeringIndex holds the Offerings whose terms may apply in a run. They come from the
+// API server or from the mirror, which also has deleted ones.
+type offeringIndex struct {
 	current map[ref.Key]*offering // From the API server.
 	byUID   map[string]*offering  // From the mirror.
 	byName  map[ref.Key]*offering // The latest mirror row for each name.
 	log     func(s *subscriptionState, message string)
 }
 
-// loadCatalogue collects the current Offerings of the Subscriptions and the recorded
+// loadOfferings collects the current Offerings of the Subscriptions and the recorded
 // ones that were deleted or replaced. It mirrors current Offerings that have no row.
-func (r termsResolver) loadCatalogue(ctx context.Context, snap snapshot, activated []*subscriptionState, recorded map[string]latestVersion) (catalogue, error) {
-	c := catalogue{
+func (r termsResolver) loadOfferings(ctx context.Context, snap snapshot, activated []*subscriptionState, recorded map[string]latestVersion) (offeringIndex, error) {
+	c := offeringIndex{
 		current: make(map[ref.Key]*offering, len(snap.offerings)),
 		byUID:   map[string]*offering{},
 		byName:  map[ref.Key]*offering{},
@@ -57,7 +56,7 @@ func (r termsResolver) loadCatalogue(ctx context.Context, snap snapshot, activat
 	}
 	rows, err := postgres.RecordedOfferings(ctx, r.db.pool, r.db.clusterID, keys...)
 	if err != nil {
-		return catalogue{}, err
+		return offeringIndex{}, err
 	}
 	for _, row := range rows { // Ordered by id, so the latest row for a name wins.
 		o := recordedOffering(row)
@@ -80,7 +79,7 @@ func recordedOffering(row postgres.RecordedOffering) *offering {
 
 // mirrorOfferings sets the versionID of each current Offering to its latest mirror
 // row, even an outdated one, and inserts a row if there is none.
-func (r termsResolver) mirrorOfferings(ctx context.Context, snap snapshot, c catalogue) error {
+func (r termsResolver) mirrorOfferings(ctx context.Context, snap snapshot, c offeringIndex) error {
 	var missing []postgres.Offering
 	for key, o := range c.current {
 		if row := c.byUID[o.uid]; row != nil {
@@ -122,7 +121,7 @@ func (r termsResolver) mirrorOfferings(ctx context.Context, snap snapshot, c cat
 // termsFor returns the Offering to bill a Subscription by, or nil if none is known.
 // The recorded terms apply if the Offering was deleted, or was replaced after the
 // activation by one with different terms. Otherwise the current Offering applies.
-func (c catalogue) termsFor(s *subscriptionState, newest latestVersion) *offering {
+func (c offeringIndex) termsFor(s *subscriptionState, newest latestVersion) *offering {
 	current, recorded := c.current[s.offering], c.byUID[newest.offeringUID]
 	switch {
 	case current == nil && recorded == nil && newest.offeringUID == "":

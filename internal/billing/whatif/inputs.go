@@ -29,9 +29,9 @@ const (
 	sides
 )
 
-// A catalog holds the input for repricing past charges: the PriceBooks and Offerings,
+// inputs holds what is needed for repricing past charges: the PriceBooks and Offerings,
 // each at the original and the proposed prices, and the selected Subscriptions.
-type catalog struct {
+type inputs struct {
 	books    [sides]charge.PriceBooks
 	currency string // For a new fee that has no other.
 
@@ -48,11 +48,11 @@ type catalog struct {
 }
 
 // intern returns a shared copy of a meter or currency, which compares faster.
-func (c *catalog) intern(word string) string {
-	if _, known := c.words[word]; !known {
-		c.words[word] = word
+func (in *inputs) intern(word string) string {
+	if _, known := in.words[word]; !known {
+		in.words[word] = word
 	}
-	return c.words[word]
+	return in.words[word]
 }
 
 // An offering is one stored version of an Offering.
@@ -74,45 +74,45 @@ type version struct {
 	sources      []charge.Source
 }
 
-func loadCatalog(ctx context.Context, s *report.Snapshot, q Request) (*catalog, error) {
-	c := &catalog{
+func loadInputs(ctx context.Context, s *report.Snapshot, q Request) (*inputs, error) {
+	in := &inputs{
 		currency: bill.UnknownCurrency, offerings: map[int64]*offering{}, latest: map[string]*offering{},
 		meters: map[meter.Name]bool{}, requested: map[meter.Name]bool{}, versions: map[int64]*version{}, words: map[string]string{},
 	}
-	if err := c.loadBooks(ctx, s, q.Prices.PriceBook); err != nil {
+	if err := in.loadBooks(ctx, s, q.Prices.PriceBook); err != nil {
 		return nil, err
 	}
-	if err := c.loadOfferings(ctx, s, q.Prices); err != nil {
+	if err := in.loadOfferings(ctx, s, q.Prices); err != nil {
 		return nil, err
 	}
 	var err error
-	if c.uids, err = s.UIDs(ctx, q.Subscription); err != nil {
+	if in.uids, err = s.UIDs(ctx, q.Subscription); err != nil {
 		return nil, err
 	}
-	return c, c.loadSubscriptions(ctx, s, q.By)
+	return in, in.loadSubscriptions(ctx, s, q.By)
 }
 
-func (c *catalog) loadBooks(ctx context.Context, s *report.Snapshot, replacement *pricing.Prices) error {
+func (in *inputs) loadBooks(ctx context.Context, s *report.Snapshot, replacement *pricing.Prices) error {
 	stored, err := postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID)
 	if err != nil {
 		return err
 	}
-	c.books = [sides]charge.PriceBooks{stored, stored}
+	in.books = [sides]charge.PriceBooks{stored, stored}
 	if len(stored) > 0 {
-		c.currency = stored[slices.Max(slices.Collect(maps.Keys(stored)))].Currency
+		in.currency = stored[slices.Max(slices.Collect(maps.Keys(stored)))].Currency
 	}
 	if replacement == nil {
 		return nil
 	}
 	book := charge.PriceBook{Currency: replacement.Currency, Rates: charge.RatesOf(replacement.Rates)}
-	c.currency, c.books[proposed] = book.Currency, charge.PriceBooks{0: book} // Zero is for usage without a PriceBook.
+	in.currency, in.books[proposed] = book.Currency, charge.PriceBooks{0: book} // Zero is for usage without a PriceBook.
 	for id := range stored {
-		c.books[proposed][id] = book
+		in.books[proposed][id] = book
 	}
 	return nil
 }
 
-func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Prices) error {
+func (in *inputs) loadOfferings(ctx context.Context, s *report.Snapshot, p Prices) error {
 	q := postgres.NewQuery("read the Offerings", "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
 	err := postgres.Each(ctx, s.Tx, q, func(row *postgres.RecordedOffering) (err error) {
 		name := row.Namespace + "/" + row.Name
@@ -121,15 +121,15 @@ func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Price
 		if replacement, ok := p.Offerings[name]; ok {
 			changed, err = objects.Terms(replacement)
 		}
-		o := c.newOffering(stored, changed, p.PriceBook != nil)
-		c.offerings[row.ID], c.latest[row.UID], c.latest[name] = o, o, o
+		o := in.newOffering(stored, changed, p.PriceBook != nil)
+		in.offerings[row.ID], in.latest[row.UID], in.latest[name] = o, o, o
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Offerings)) {
-		if c.latest[name] == nil {
+		if in.latest[name] == nil {
 			return bill.Invalidf("no Offering %q is recorded: use the namespace and name of the one to replace, as listed by bill --by offering", name)
 		}
 	}
@@ -138,7 +138,7 @@ func (c *catalog) loadOfferings(ctx context.Context, s *report.Snapshot, p Price
 
 // newOffering compares the stored pricing with the proposed one to find what must be
 // recomputed. If usage must, it pairs each meter with the PriceBooks.
-func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offering {
+func (in *inputs) newOffering(stored, changed charge.Terms, newRates bool) *offering {
 	o := &offering{terms: [sides]charge.Terms{stored, changed}, tallies: 1}
 	for _, t := range o.terms {
 		slices.SortFunc(t.Meters, func(a, b charge.Meter) int { return cmp.Compare(a.Name, b.Name) })
@@ -150,21 +150,21 @@ func (c *catalog) newOffering(stored, changed charge.Terms, newRates bool) *offe
 	}
 	for at, t := range o.terms {
 		for _, m := range t.Meters {
-			m.Name = meter.Name(c.intern(string(m.Name)))
-			c.meters[m.Name] = true
+			m.Name = meter.Name(in.intern(string(m.Name)))
+			in.meters[m.Name] = true
 			if stored.Meters.Basis(m.Name) != changed.Meters.Basis(m.Name) {
 				o.tallies = sides
 			}
 			if m.Basis != pricing.BasisUsage {
-				c.requested[m.Name] = true
+				in.requested[m.Name] = true
 			}
-			o.tariffs[at] = append(o.tariffs[at], &charge.Tariff{Meter: m, Books: c.books[at]})
+			o.tariffs[at] = append(o.tariffs[at], &charge.Tariff{Meter: m, Books: in.books[at]})
 		}
 	}
 	return o
 }
 
-func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, keys []bill.Key) error {
+func (in *inputs) loadSubscriptions(ctx context.Context, s *report.Snapshot, keys []bill.Key) error {
 	properties, err := s.Versions(ctx, keys)
 	if err != nil {
 		return err
@@ -179,7 +179,7 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, key
 		Released, Superseded bool
 	}
 	byUID := make(map[string]*subscription, len(properties))
-	q := postgres.NewQuery("read the Subscriptions", sqlFile("versions"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "uids": c.uids})
+	q := postgres.NewQuery("read the Subscriptions", sqlFile("versions"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "uids": in.uids})
 	return postgres.Each(ctx, s.Tx, q, func(r *row) error {
 		p := properties[r.ID]
 		if p == nil { // Just added, and visible only if the caller's transaction is READ COMMITTED.
@@ -187,17 +187,17 @@ func (c *catalog) loadSubscriptions(ctx context.Context, s *report.Snapshot, key
 		}
 		sub := byUID[p.UID]
 		if sub == nil {
-			sub = &subscription{uid: p.UID, feeCurrency: c.currency}
-			byUID[p.UID], c.subscriptions = sub, append(c.subscriptions, sub)
+			sub = &subscription{uid: p.UID, feeCurrency: in.currency}
+			byUID[p.UID], in.subscriptions = sub, append(in.subscriptions, sub)
 		}
-		v := &version{id: r.ID, properties: p, subscription: sub, offering: c.latest[cmp.Or(r.OfferingUID, p.Offering)], sources: objects.Sources(r.Sources)}
-		c.versions[r.ID], sub.history = v, append(sub.history, charge.Revision[*version]{From: r.ValidFrom, Version: v})
+		v := &version{id: r.ID, properties: p, subscription: sub, offering: in.latest[cmp.Or(r.OfferingUID, p.Offering)], sources: objects.Sources(r.Sources)}
+		in.versions[r.ID], sub.history = v, append(sub.history, charge.Revision[*version]{From: r.ValidFrom, Version: v})
 		sub.active, sub.finalEnd = r.ActivePeriod, r.FinalEnd()
 		// An ended Subscription is fully charged once its finalizer was removed (released) or
 		// its last billable hour is final. The exception is a superseded one: a copy restored
 		// from a backup owes its remaining fee.
 		sub.complete = sub.active.Ended() && !r.Superseded &&
-			(r.Released || v.offering != nil && charge.NewBill(v.offering.terms[original], sub.active, false).EndedBy(sub.finalEnd))
+			(r.Released || v.offering != nil && charge.NewCalculator(v.offering.terms[original], sub.active, false).EndedBy(sub.finalEnd))
 		return nil
 	})
 }

@@ -14,20 +14,20 @@ import (
 // deleted Subscription. Removing it is the release. A tick is one fee period.
 func TestReleaseGates(t *testing.T) {
 	minimum := Terms{Fee: feeWithMinimum(tick.ActivatedAt, "1h", 40000000, 24)}
-	input := func(terms Terms, metered bool, active tick.ActivePeriod, r Run) ReleaseInput {
-		bill := NewBill(terms, active, metered)
-		return ReleaseInput{Run: r, ActivePeriod: active, Bill: &bill}
+	input := func(terms Terms, metered bool, active tick.ActivePeriod, r Run) FinalizerInput {
+		bill := NewCalculator(terms, active, metered)
+		return FinalizerInput{Run: r, ActivePeriod: active, Calculator: &bill}
 	}
 	failed := input(hourly, false, between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), run("2026-04-01T14:00:00Z"))
 	failed.Failure = "cannot store"
-	noTerms := ReleaseInput{Run: run("2026-04-01T14:00:00Z"), ActivePeriod: between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), Failure: "cannot read offering"}
-	neverActivated := ReleaseInput{Run: run("2026-04-01T13:00:00Z"), ActivePeriod: tick.ActivePeriod{DeactivatedAt: at("2026-04-01T13:42:07Z")}}
+	noTerms := FinalizerInput{Run: run("2026-04-01T14:00:00Z"), ActivePeriod: between("2026-04-01T09:00:00Z", "2026-04-01T13:42:07Z"), Failure: "cannot read offering"}
+	neverActivated := FinalizerInput{Run: run("2026-04-01T13:00:00Z"), ActivePeriod: tick.ActivePeriod{DeactivatedAt: at("2026-04-01T13:42:07Z")}}
 	neverActivatedAndFailed := neverActivated
 	neverActivatedAndFailed.Failure = "cannot write"
 
 	cases := map[string]struct {
 		reason string
-		input  ReleaseInput
+		input  FinalizerInput
 		want   Gate
 	}{
 		"Finalized": {
@@ -83,13 +83,13 @@ func TestReleaseGates(t *testing.T) {
 		},
 		"NeverActivatedOrDeactivated": {
 			reason: "A deactivation time is required even without an activation.",
-			input:  ReleaseInput{Run: run("2026-04-01T13:00:00Z")},
+			input:  FinalizerInput{Run: run("2026-04-01T13:00:00Z")},
 			want:   GateDeactivated,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := ReleaseGates.Check(tc.input); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
+			if got := FinalizerGates.Check(tc.input); got.Gate != tc.want || (got.Reason == "") != (tc.want == "") {
 				t.Errorf("%s\nCheck(...): want gate %q with a reason, got %+v", tc.reason, tc.want, got)
 			}
 		})
@@ -112,36 +112,36 @@ func TestCloseOut(t *testing.T) {
 
 	cases := map[string]struct {
 		reason string
-		bill   Bill
+		bill   Calculator
 		run    Run
 		want   []Row
 	}{
 		"Monthly": {
 			reason: "A future closing tick is written before the release.",
-			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:42:07Z"), false), run: run("2026-04-15T14:00:00Z"),
+			bill:   NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-04-15T13:42:07Z"), false), run: run("2026-04-15T14:00:00Z"),
 			want: []Row{row("2026-04-30T23:00:00Z", price, "1", Details{CloseOut: true})},
 		},
 		"OpeningIsClosing": {
 			reason: "A closing tick that is also the opening tick is prorated.",
-			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-10T00:10:00Z"), false), run: run("2026-03-10T01:00:00Z"),
+			bill:   NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-03-10T00:10:00Z"), false), run: run("2026-03-10T01:00:00Z"),
 			want: []Row{row("2026-03-31T23:00:00Z", 361396303, "1", Details{ProratedSeconds: 1900800, CloseOut: true})},
 		},
 		"SnapInThePinnedHour": {
 			reason: "A closing tick in the hour in progress is written in advance.",
-			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T22:10:00Z"), false), run: run("2026-03-31T23:00:00Z"),
+			bill:   NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T22:10:00Z"), false), run: run("2026-03-31T23:00:00Z"),
 			want: []Row{row("2026-03-31T23:00:00Z", 361396303, "1", Details{ProratedSeconds: 1900800, CloseOut: true})},
 		},
 		"SnapAtThePinnedHour": {
 			reason: "A closing tick in a final hour is already written.",
-			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T23:10:00Z"), false), run: run("2026-04-01T00:00:00Z"),
+			bill:   NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T23:10:00Z"), false), run: run("2026-04-01T00:00:00Z"),
 		},
 		"BlockedByMinPeriods": {
 			reason: "No rows remain if the release is long after the closing tick.",
-			bill:   NewBill(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T23:10:00Z"), false), run: run("2026-06-01T00:00:00Z"),
+			bill:   NewCalculator(monthly, between("2026-03-10T00:00:00Z", "2026-03-31T23:10:00Z"), false), run: run("2026-06-01T00:00:00Z"),
 		},
 		"MeteredAheadOfTheBoundary": {
 			reason: "Hours after the deactivation do not wait for allocations.",
-			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T20:10:00Z"), true), run: runWithBoundary("2026-04-30T23:00:00Z", "2026-04-30T21:00:00Z"),
+			bill:   NewCalculator(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T20:10:00Z"), true), run: runWithBoundary("2026-04-30T23:00:00Z", "2026-04-30T21:00:00Z"),
 			want: []Row{
 				row("2026-04-30T21:00:00Z", 0, "0", Details{}),
 				row("2026-04-30T22:00:00Z", 0, "0", Details{}),
@@ -150,16 +150,16 @@ func TestCloseOut(t *testing.T) {
 		},
 		"MeteredSnapBehindThePinnedHour": {
 			reason: "A provisional closing tick is finalized.",
-			bill:   NewBill(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T22:10:00Z"), true), run: runWithBoundary("2026-05-01T02:00:00Z", "2026-04-30T23:00:00Z"),
+			bill:   NewCalculator(meteredMonthly, between("2026-03-10T00:00:00Z", "2026-04-30T22:10:00Z"), true), run: runWithBoundary("2026-05-01T02:00:00Z", "2026-04-30T23:00:00Z"),
 			want: []Row{row("2026-04-30T23:00:00Z", price, "1", Details{})},
 		},
 		"UsageOnly": {
 			reason: "Usage is never written in advance.",
-			bill:   NewBill(usage, between("2026-04-01T09:20:00Z", "2026-04-01T10:30:00Z"), true), run: run("2026-04-01T11:00:00Z"),
+			bill:   NewCalculator(usage, between("2026-04-01T09:20:00Z", "2026-04-01T10:30:00Z"), true), run: run("2026-04-01T11:00:00Z"),
 		},
 		"Active": {
 			reason: "An active Subscription has no close-out rows.",
-			bill:   NewBill(monthly, since("2026-03-10T00:00:00Z"), false), run: run("2026-04-01T11:00:00Z"),
+			bill:   NewCalculator(monthly, since("2026-03-10T00:00:00Z"), false), run: run("2026-04-01T11:00:00Z"),
 		},
 	}
 	for name, tc := range cases {
