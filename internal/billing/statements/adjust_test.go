@@ -1,10 +1,12 @@
 package statements_test
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -59,6 +61,9 @@ func TestAdjustAndReverse(t *testing.T) {
 	f.wantRefusal(err, "IdConflict c2")
 	_, err = f.reverse("c3", "c1")
 	f.wantRefusal(err, "AlreadyReversed c1")
+	if refusal, ok := errors.AsType[*bill.RefusalError](err); !ok || refusal.Blockers[0].Message != "Adjustment c2 has already reversed it." {
+		t.Errorf("got %v, want a refusal that names adjustment c2", err)
+	}
 	f.want(lines(f.close(closeRequest("2027-02"))), "2 a/web 2027-01 c1 -1500000 EUR", "2 a/web 2027-01 c2 1500000 EUR")
 	f.want(f.differences())
 }

@@ -62,7 +62,7 @@ func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]statem
 	}
 	for i, a := range rows {
 		if a.ID != q.Reverses {
-			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "statement.Adjustment " + a.ID + " has already reversed it."})
+			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "Adjustment " + a.ID + " has already reversed it."})
 		}
 		rows[i] = statement.Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
 	}

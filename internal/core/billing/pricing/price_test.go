@@ -128,7 +128,7 @@ func TestResolve(t *testing.T) {
 			books:  active(Rates{FieldGPUHour: "0"}),
 			want:   want{Price: Price{Units: []UnitPrice{{meter.GPUHour, 200}}, Origin: from}},
 		},
-		"meter.Subscription": {
+		"MeterSubscription": {
 			reason: "The subscription meter publishes the fee and ignores its margin.",
 			terms: Terms{
 				Fee:   &Fee{Alignment: AlignActivatedAt, Period: "90m", PriceMicros: 5},
