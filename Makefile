@@ -108,7 +108,8 @@ lint-web:
 
 .PHONY: test
 test: ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.
-	@$(MAKE) --no-print-directory --keep-going test-go test-harness test-kuttl test-node
+	@# Two at a time, because the node tests mostly wait.
+	@$(MAKE) --no-print-directory --keep-going -j2 test-go test-node test-harness test-kuttl
 
 MODULE   := .
 PACKAGES := ./...
@@ -125,7 +126,7 @@ test-go: harness ## Run the Go tests of one module (MODULE=dir, PACKAGES=./pkg).
 	@$(if $(filter .,$(MODULE)),$(HARNESS) with --assets --postgres -- go test,go test -C $(MODULE) -count=1) -p $(TEST_JOBS) $(TEST_FLAGS) -skip='^$(SLOW_TESTS)' $(PACKAGES)
 
 .PHONY: test-harness
-test-harness:
+test-harness: harness
 	@$(call each,$(filter-out .,$(MODULES)),$(MAKE) --no-print-directory test-go MODULE=$$each PACKAGES=./...)
 
 .PHONY: test-kuttl
