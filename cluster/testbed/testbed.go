@@ -127,7 +127,7 @@ func (b *Testbed) Environment() []string {
 	set(toolbox.AssetsVariable, b.Tools.Dir)
 	set(PostgresVariable, b.DSN)
 	if b.postgres != nil {
-		// Lets go test reuse results although the port in the DSN changes.
+		// With this, cached test results stay valid although the port in the DSN changes.
 		set(PostgresVariable+"_VERSION", strconv.Itoa(b.postgres.Binaries.Major))
 	}
 	set(KubeconfigVariable, b.Kubeconfig)
