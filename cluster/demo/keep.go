@@ -31,8 +31,8 @@ next-hour to run the CronJobs. OpenCost reports the same few workloads every hou
 kubectl shows ages based on simulated timestamps as <invalid>, because they are in the future.
 
 Logs of the controller and of each run: {{.Logs}}
-You can follow the pricing, collection, subscription, cancellation and charge-tracing guides in
-docs/guides here. To stop and remove everything: Ctrl-C here, or kill {{.PID}}
+You can follow prices.md, collect.md, subscribe.md and verify.md of docs/guides here.
+To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 `))
 
 // keepRunning prints usage instructions and serves control requests until ctx is cancelled.
