@@ -89,7 +89,7 @@ func projectCopy(t *testing.T) string {
 		t.Fatal(err)
 	}
 	root := t.TempDir()
-	for _, name := range append([]string{"cluster/tools", "cmd/kubectl-finops", "embed.go", "examples", "kuttl-tests"}, watched...) {
+	for _, name := range append([]string{"cluster/tools", "cmd/kubectl-finops", "embed.go", "examples", "kuttl-tests", "package-solar"}, watched...) {
 		info, err := os.Stat(filepath.Join(from, name))
 		if err != nil {
 			t.Fatal(err)
