@@ -231,7 +231,7 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 		}
 	}
 	activated := map[string]metav1.Time{}
-	apitest.Eventually(t, "all Subscriptions to activate", func(ctx context.Context) error {
+	apitest.Poll(t, "all Subscriptions to activate", func(ctx context.Context) error {
 		l.breakWatches()
 		return forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
 			if s.Status.ActivatedAt == nil {
@@ -245,7 +245,7 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 	if err := c.Delete(t.Context(), newSubscription(ns, "node", "", "node")); err != nil {
 		t.Fatal(err)
 	}
-	apitest.Eventually(t, "the node's dependents to deactivate", func(ctx context.Context) error {
+	apitest.Poll(t, "the node's dependents to deactivate", func(ctx context.Context) error {
 		l.breakWatches()
 		return forEach(ctx, c, ns, func(s *v1alpha1.Subscription) error {
 			if s.Name != "root" && !isDeactivated(s) {
@@ -274,7 +274,7 @@ func runScenario(t *testing.T, l *faultInjector, faults int, want map[string]str
 func (l *faultInjector) waitForIdle(t *testing.T) {
 	t.Helper()
 	last, quiet := -1, 0
-	apitest.Eventually(t, "the controllers to become idle", func(context.Context) error {
+	apitest.Poll(t, "the controllers to become idle", func(context.Context) error {
 		if writes, _ := l.counts(); writes != last {
 			last, quiet = writes, 0
 		}

@@ -12,14 +12,24 @@ import (
 const eventuallyTimeout = 2 * time.Minute
 
 // Eventually polls until check returns nil. On timeout, it fails the test with the
-// last error.
+// last error. Polling competes with the servers for CPU, so it slows down as the wait grows.
 func Eventually(t testing.TB, what string, check func(ctx context.Context) error) {
+	t.Helper()
+	start := time.Now()
+	poll(t, what, func() time.Duration { return min(10*time.Millisecond+time.Since(start)/8, time.Second/2) }, check)
+}
+
+// Poll is like Eventually with a fixed interval of 20 ms, for a check that counts its
+// calls or injects a fault in each.
+func Poll(t testing.TB, what string, check func(ctx context.Context) error) {
+	t.Helper()
+	poll(t, what, func() time.Duration { return 20 * time.Millisecond }, check)
+}
+
+func poll(t testing.TB, what string, delay wait.DelayFunc, check func(ctx context.Context) error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), eventuallyTimeout)
 	defer cancel()
-	// Polling competes with the servers for CPU, so it slows down as the wait grows.
-	start := time.Now()
-	delay := wait.DelayFunc(func() time.Duration { return min(10*time.Millisecond+time.Since(start)/8, time.Second/2) })
 	var last error
 	err := delay.Until(ctx, true, true, func(ctx context.Context) (bool, error) {
 		last = check(ctx)
