@@ -34,23 +34,33 @@ func (cfg Config) eventually(ctx context.Context, check func(context.Context) ([
 	return found, errors.Join(failed, err)
 }
 
-// converged waits until no FinOps object changes for QuietPolls polls.
+// converged waits until no FinOps object changes for QuietPolls polls. The timeout limits
+// the last change, not the polls after it, whose duration depends on the machine.
 func (cfg Config) converged(ctx context.Context) ([]string, error) {
 	var last map[string]string
-	quiet := 0
-	return cfg.eventually(ctx, func(ctx context.Context) ([]string, error) {
+	quiet, changes := 0, 0
+	check := func(ctx context.Context) ([]string, error) {
 		now, err := cfg.versions(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if quiet++; !maps.Equal(last, now) {
-			last, quiet = now, 0
+			last, quiet, changes = now, 0, changes+1
 		}
 		if quiet < cfg.QuietPolls {
 			return []string{fmt.Sprintf("Convergence: objects were unchanged for only %d of %d polls", quiet, cfg.QuietPolls)}, nil
 		}
 		return nil, nil
-	})
+	}
+	found, err := cfg.eventually(ctx, check)
+	for settled := changes; len(found) > 0 && err == nil && ctx.Err() == nil; {
+		late := found
+		found, err = cfg.eventually(ctx, check)
+		if changes != settled {
+			return late, err
+		}
+	}
+	return found, err
 }
 
 // versions returns the resourceVersions of all FinOps objects by UID.

@@ -261,6 +261,14 @@ func TestDetectsContinuousWrites(t *testing.T) {
 	}
 }
 
+// The quiet polls take longer than the timeout here, as they do on a busy machine.
+func TestQuietPollsOutlastTimeout(t *testing.T) {
+	cfg := invariants.Config{API: objects{}.client(), QuietPolls: 20, Timeout: 100 * time.Millisecond}
+	if found, err := cfg.Violations(t); len(found) > 0 || err != nil {
+		t.Errorf("Violations() = %q, %v; want none", found, err)
+	}
+}
+
 // objects describes changes to a valid set of API objects.
 type objects struct {
 	sub      func(*v1alpha1.Subscription)
