@@ -1,0 +1,15 @@
+package images
+
+// A Chart is a Helm chart with what its templates need.
+type Chart struct {
+	// Archive is the output of helm package.
+	Archive     []byte
+	ReleaseName string
+	// Values are YAML documents. Later ones take precedence.
+	Values   []string
+	Declared Set
+}
+
+// An Inspector runs the templates of a chart and reports the images in their output. A
+// fault of the chart is the Error of the Report, not an error.
+type Inspector func(Chart) (Report, error)
