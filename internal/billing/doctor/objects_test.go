@@ -17,7 +17,7 @@ import (
 func TestStuckDeletions(t *testing.T) {
 	deleted := metav1.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 	offering := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Name: "ten-days"}}
-	offering.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "24h", PriceMicros: 1, MinPeriods: new(int32(10))}
+	offering.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "24h", PriceMicros: 1000000, MinPeriods: new(int32(10))}
 	daily := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: "daily"}}
 	cluster := fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithObjects(offering, daily).Build()
 	for name, tc := range map[string]struct {

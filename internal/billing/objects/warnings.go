@@ -3,6 +3,7 @@ package objects
 import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
@@ -13,7 +14,11 @@ func OfferingWarnings(o *v1alpha1.Offering) []warning.Warning {
 
 // SubscriptionWarnings returns the warnings that do not depend on other objects.
 func SubscriptionWarnings(s *v1alpha1.Subscription) []warning.Warning {
-	return warning.Sources(warningSources(s.Spec))
+	found := warning.Sources(warningSources(s.Spec))
+	if b := s.Spec.Budget; b != nil {
+		found = append(found, warning.Budget(money.Micros(b.AmountMicros))...)
+	}
+	return found
 }
 
 func warningSources(spec v1alpha1.SubscriptionSpec) []warning.Source {

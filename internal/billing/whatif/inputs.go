@@ -57,6 +57,9 @@ func (in *inputs) intern(word string) string {
 
 // An offering is one stored version of an Offering.
 type offering struct {
+	name    string              // NAMESPACE/NAME.
+	charged map[meter.Name]bool // The sources that have stored amounts, if the file replaces it.
+
 	terms                    [sides]charge.Terms
 	tariffs                  [sides][]*charge.Tariff // Empty unless repriceUsage.
 	repriceFee, repriceUsage bool
@@ -118,10 +121,14 @@ func (in *inputs) loadOfferings(ctx context.Context, s *report.Snapshot, p Price
 		name := row.Namespace + "/" + row.Name
 		stored, _ := objects.RecordedTerms(*row) // Invalid terms were never charged, like empty ones.
 		changed := stored
-		if replacement, ok := p.Offerings[name]; ok {
+		replacement, replaced := p.Offerings[name]
+		if replaced {
 			changed, err = objects.Terms(replacement)
 		}
 		o := in.newOffering(stored, changed, p.PriceBook != nil)
+		if o.name = name; replaced {
+			o.charged = map[meter.Name]bool{}
+		}
 		in.offerings[row.ID], in.latest[row.UID], in.latest[name] = o, o, o
 		return err
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 // These patterns and the checks below repeat the validation of the CRDs, because a
@@ -46,7 +47,8 @@ func (p *Prices) addPriceBook(object []byte) error {
 	if err != nil {
 		return fmt.Errorf("spec.rates: %w", err)
 	}
-	p.PriceBook, p.warnings = &pricing.Prices{Currency: book.Spec.Currency, Rates: rates}, rounded
+	p.PriceBook = &pricing.Prices{Currency: book.Spec.Currency, Rates: rates}
+	p.warnings = slices.Concat(rounded, describe("PriceBook", warning.Rates(objects.PriceBook(&book))))
 	return nil
 }
 

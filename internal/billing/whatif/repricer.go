@@ -123,6 +123,9 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 			skipped = true
 			return nil
 		}
+		if sum.Amount > 0 && hours.offering.charged != nil {
+			hours.offering.charged[sum.Source] = true
+		}
 		if sum.Source != meter.Subscription && sum.Amount > 0 && hours.offering.repriceUsage {
 			r.charged[sum.Source] = true
 		}

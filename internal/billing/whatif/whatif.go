@@ -79,7 +79,7 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 }
 
 func (r *repricer) warnings(p Prices) []string {
-	warnings := slices.Clone(p.warnings)
+	warnings := append(p.review(r.books[original]), r.omissions()...)
 	for _, m := range slices.Sorted(maps.Keys(r.charged)) {
 		if _, rated := r.books[proposed][0].Rates[m]; p.PriceBook != nil && !rated {
 			warnings = append(warnings, fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", meter.Lookup(m).Rate))

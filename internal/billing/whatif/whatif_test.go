@@ -31,7 +31,7 @@ func TestCompute(t *testing.T) {
 		change, period, file, subscription string
 		namespaces                         []string
 		before, delta                      bill.Sums // before is checked only if it is set.
-		message                            string    // Part of the error or of the only warning.
+		message                            string    // Part of the error or of the warnings.
 	}{
 		"Unchanged":          {before: bill.Sums{"EUR": 182463892}},
 		"OnlyFinalCharges":   {period: "2027-02", before: bill.Sums{"EUR": 302283557 - 47759}},
@@ -43,7 +43,7 @@ func TestCompute(t *testing.T) {
 		"RateRounded":        {period: oneHour, file: edited("0.031", "0.0310001"), message: "rounded to 31000"},
 		"Fee":                {file: edited("250000", "200000"), delta: bill.Sums{"EUR": -5 * 50000}},
 		"LongerFeePeriod":    {file: edited("1h", "48h"), delta: bill.Sums{"EUR": -4 * 250000}},
-		"FeeCurrency":        {file: edited("250000", "250000, currency: USD"), delta: bill.Sums{"EUR": -1250000, "USD": 1250000}},
+		"FeeCurrency":        {file: edited("250000", "250000, currency: USD"), delta: bill.Sums{"EUR": -1250000, "USD": 1250000}, message: "FeeCurrencyMismatch"},
 		"FeeInAdvance":       {period: "2027-02", file: edited("300000000", "100000000"), delta: bill.Sums{"EUR": -200000000}},
 		"FeeWithoutCurrency": {change: noCurrency, file: edited("250000", "200000"), delta: bill.Sums{"XXX": -5 * 50000}},
 		"UnknownOffering":    {file: edited("managed-web", "typo"), message: `no Offering "catalogue/typo"`},

@@ -45,7 +45,7 @@ func TestAdmissionWarnings(t *testing.T) {
 	}
 
 	o := newOffering(f.ns, "monthly")
-	o.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "1m", PriceMicros: 1}
+	o.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "1m", PriceMicros: 100}
 	expect("new Offering", f.Create(ctx, o, client.DryRunAll), "ShortFeePeriod")
 
 	self := targeting(newSubscription(f.ns, "self", "any"), "finops.stakater.com/v1alpha1", "self")
@@ -57,7 +57,8 @@ func TestAdmissionWarnings(t *testing.T) {
 	expect("new Subscription", f.Create(ctx, s), "InvalidUsageSource")
 	expect("finalizer removal skips the webhook", f.mergePatch(t, s, `{"metadata":{"finalizers":null,"labels":{"a":"b"}}}`))
 	expect("edit before activation", f.mergePatch(t, s, `{"spec":{"usageSources":[{"name":"web"}]}}`), "UsageSourceAllNamespaces")
-	expect("correction", f.mergePatch(t, s, `{"spec":{"usageSources":[{"namespace":"shop"}]}}`))
+	expect("budget in euros", f.mergePatch(t, s, `{"spec":{"usageSources":null,"budget":{"amountMicros":400,"currency":"EUR"}}}`), "TinyAmount")
+	expect("correction", f.mergePatch(t, s, `{"spec":{"usageSources":[{"namespace":"shop"}],"budget":null}}`))
 
 	b := &v1alpha1.PriceBook{Spec: v1alpha1.PriceBookSpec{Currency: "USD", ValuationMode: "currency", Rates: &v1alpha1.PriceRates{CPUHour: "0.0000001"}}}
 	b.Namespace, b.Name, b.Labels = f.ns, "prices", map[string]string{v1alpha1.AnnotationActive: "true"}

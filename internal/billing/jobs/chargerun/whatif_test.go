@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -114,6 +116,7 @@ func TestWhatIfPredictsChargeRun(t *testing.T) {
 				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: month, Prices: prices, By: keys})
 				return err
 			}))
+			got.Warnings = slices.DeleteFunc(got.Warnings, func(w string) bool { return !strings.Contains(w, "not reproduce") }) // Random prices draw the others.
 			if err != nil || len(got.Warnings) > 0 || len(after(want)) < 100 || (len(got.Delta) == 0) != (name == "Unchanged") {
 				t.Fatalf("error %v, warnings %q, %d groups, delta %v", err, got.Warnings, len(after(want)), got.Delta)
 			}

@@ -18,26 +18,34 @@ const (
 
 	// maxPercentFactor is the largest factorMilli that looks like a percentage.
 	maxPercentFactor = 199
+
+	secondsPerHour = 3600
 )
 
 // Offering warns about likely mistakes in the terms and, if one of the PriceBooks is
 // active, about unit prices that are distorted by rounding or differ from the
 // fee in currency.
 func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
-	found := feePeriod(t.Fee)
-	book, active := pricing.ActivePriceBook(books)
-	rates := book.Prices().Rates
+	book, _ := pricing.ActivePriceBook(books)
+	return OfferingAt(t, "PriceBook "+book.Key.String(), book.Prices())
+}
+
+// OfferingAt is Offering for the given prices, which are zero if none are known. source
+// names them in messages.
+func OfferingAt(t pricing.Terms, source string, prices pricing.Prices) []Warning {
+	found := append(feePeriod(t.Fee), tinyFee(t.Fee)...)
 	metered := false
 	for _, item := range t.Items {
 		if field, ok := pricing.FieldOf(item.Meter); ok {
 			metered = true
-			found = append(found, margin(item, rates[field])...)
+			found = append(found, margin(item, prices.Rates[field])...)
+			found = append(found, tinyMargin(item, prices.Rates[field])...)
 		}
 	}
-	if active && metered && t.Fee != nil && t.Fee.Currency != "" && t.Fee.Currency != book.Currency {
+	if prices.Currency != "" && metered && t.Fee != nil && t.Fee.Currency != "" && t.Fee.Currency != prices.Currency {
 		found = append(found, newf(ReasonFeeCurrencyMismatch,
-			"subscriptionFee.currency is %s, but PriceBook %s prices usage in %s; status.costs adds both without conversion",
-			t.Fee.Currency, book.Key, book.Currency))
+			"subscriptionFee.currency is %s, but %s prices usage in %s; status.costs adds both without conversion",
+			t.Fee.Currency, source, prices.Currency))
 	}
 	if t.ShareIdle && !slices.ContainsFunc(t.Items, func(i pricing.Item) bool { return meter.Lookup(i.Meter).Requestable }) {
 		found = append(found, newf(ReasonIdleWithoutMeter,
@@ -47,7 +55,6 @@ func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 }
 
 func feePeriod(fee *pricing.Fee) []Warning {
-	const secondsPerHour = 3600
 	if fee == nil {
 		return nil
 	}

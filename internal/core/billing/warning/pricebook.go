@@ -1,9 +1,11 @@
 package warning
 
 import (
+	"maps"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/election"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
@@ -34,9 +36,30 @@ func PricesChanged(before, after pricing.Prices) []Warning {
 			"the active currency changed from %s to %s; fees without subscriptionFee.currency keep their amount and are now charged in %[2]s",
 			before.Currency, after.Currency))
 	}
-	if after.Rates == nil {
-		return found
+	return append(found, largeChanges(before, after, "correct it before the next collection finalizes an hour")...)
+}
+
+// PricesProposed is PricesChanged for prices that replace those of final charges. Fees
+// keep their currency then. It ignores omitted rates, which matter only if they were charged.
+func PricesProposed(recorded, proposed pricing.Prices) []Warning {
+	var found []Warning
+	if recorded.Currency != "" && recorded.Currency != proposed.Currency {
+		found = append(found, newf(ReasonCurrencyChanged,
+			"the currency changed from %s to %s; usage moves to it without conversion, and fees keep their currency", recorded.Currency, proposed.Currency))
 	}
+	recorded.Rates = maps.Clone(recorded.Rates)
+	maps.DeleteFunc(recorded.Rates, func(f pricing.Field, _ money.Micros) bool {
+		_, set := proposed.Rates[f]
+		return !set
+	})
+	return append(found, largeChanges(recorded, proposed, "correct the file")...)
+}
+
+func largeChanges(before, after pricing.Prices, fix string) []Warning {
+	if after.Rates == nil {
+		return nil
+	}
+	var found []Warning
 	for _, f := range pricing.Fields() {
 		old, wasSet := before.Rates[f]
 		now, isSet := after.Rates[f]
@@ -48,8 +71,7 @@ func PricesChanged(before, after pricing.Prices) []Warning {
 			to = amount(units(now)) + " " + after.Currency
 		}
 		found = append(found, newf(ReasonLargeRateChange,
-			"rates.%s changed tenfold or more, from %s %s to %s; if this is a mistake, correct it before the next collection finalizes an hour",
-			f, amount(units(old)), before.Currency, to))
+			"rates.%s changed tenfold or more, from %s %s to %s; if this is a mistake, %s", f, amount(units(old)), before.Currency, to, fix))
 	}
 	return found
 }

@@ -19,6 +19,7 @@ const (
 	ReasonUsageSourcesChanged      Reason = "UsageSourcesChanged"
 	ReasonTargetChanged            Reason = "TargetChanged"
 	ReasonShortFeePeriod           Reason = "ShortFeePeriod"
+	ReasonTinyAmount               Reason = "TinyAmount"
 	ReasonLargeDiscount            Reason = "LargeDiscount"
 	ReasonMarginLostToRounding     Reason = "MarginLostToRounding"
 	ReasonRateRoundedToZero        Reason = "RateRoundedToZero"

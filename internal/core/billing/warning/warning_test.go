@@ -173,3 +173,27 @@ func TestIdleWithoutMeter(t *testing.T) {
 		"Volumes": {sharing(meter.PVGbHour), ReasonIdleWithoutMeter, "shareIdle has no effect"},
 	})
 }
+
+// An hourly fee reaches a cent a day at 417 micros: 24 x 416 is 9984.
+func TestTinyAmounts(t *testing.T) {
+	fee := func(alignment, period string, price money.Micros) []Warning {
+		return Offering(pricing.Terms{Fee: &pricing.Fee{Alignment: alignment, Period: period, PriceMicros: price}}, nil)
+	}
+	margin := func(micros int64, rate string) []Warning {
+		item := pricing.Item{Meter: meter.PVGbHour, Margin: money.Margin{AbsoluteMicros: &micros}}
+		return Offering(pricing.Terms{Items: []pricing.Item{item}}, []pricing.PriceBook{book(rate)})
+	}
+	run(t, map[string]testCase{
+		"Budget":         {Budget(400), ReasonTinyAmount, "budget.amountMicros 400 is only 0.0004; the unit is millionths, so write 400.00 as 400000000"},
+		"BudgetOfACent":  {got: Budget(10000)},
+		"Monthly":        {fee("MonthBoundary", "1", 9999), ReasonTinyAmount, "0.009999 per 1mo"},
+		"MonthlyCent":    {got: fee("MonthBoundary", "1", 10000)},
+		"Hourly":         {fee("ActivatedAt", "1h", 416), ReasonTinyAmount, "priceMicros 416"},
+		"HourlyAddsUp":   {got: fee("ActivatedAt", "1h", 417)},
+		"Margin":         {margin(2, "2.50"), ReasonTinyAmount, "0.000002 on the pvGbHour rate of 2.50"},
+		"MarginOfACent":  {got: margin(10000, "100")},
+		"MarginLikeRate": {got: margin(2, "0.00015")},
+		"NoMargin":       {got: margin(0, "2.50")},
+		"NoRate":         {got: margin(2, "")},
+	})
+}

@@ -1,0 +1,67 @@
+package whatif
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
+)
+
+// review returns the warnings that applying the file's objects would give. The newest of
+// the recorded PriceBooks stands in for the active one.
+func (p *Prices) review(recorded charge.PriceBooks) []string {
+	found, prices := slices.Clone(p.warnings), newestPrices(recorded)
+	if p.PriceBook != nil {
+		found = append(found, describe("PriceBook", warning.PricesProposed(prices, *p.PriceBook))...)
+		prices = *p.PriceBook
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Offerings)) {
+		terms := objects.OfferingTerms(&v1alpha1.Offering{Spec: v1alpha1.OfferingSpec{Pricing: p.Offerings[name]}})
+		found = append(found, describe("Offering "+name, warning.OfferingAt(terms, "the PriceBook", prices))...)
+	}
+	return found
+}
+
+func newestPrices(recorded charge.PriceBooks) pricing.Prices {
+	if len(recorded) == 0 {
+		return pricing.Prices{}
+	}
+	book := recorded[slices.Max(slices.Collect(maps.Keys(recorded)))]
+	prices := pricing.Prices{Currency: book.Currency, Rates: pricing.ParsedRates{}}
+	for m, rate := range book.Rates {
+		field, _ := pricing.FieldOf(m)
+		prices.Rates[field] = rate
+	}
+	return prices
+}
+
+func describe(object string, found []warning.Warning) (lines []string) {
+	for _, w := range found {
+		lines = append(lines, fmt.Sprintf("%s (%s): %s", w.Reason, object, w.Message))
+	}
+	return lines
+}
+
+// omissions warns about each fee and meter that was charged, and that the file's Offering
+// no longer has. Call it after the charges have been read.
+func (in *inputs) omissions() (found []string) {
+	for _, o := range in.offerings {
+		after := o.terms[proposed]
+		for source := range o.charged {
+			switch {
+			case source == meter.Subscription && after.Fee == nil:
+				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no subscriptionFee, so the fee becomes free", o.name))
+			case source != meter.Subscription && !slices.ContainsFunc(after.Meters, func(m charge.Meter) bool { return m.Name == source }):
+				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no meter %s, so that usage becomes free", o.name, source))
+			}
+		}
+	}
+	slices.Sort(found)
+	return slices.Compact(found)
+}
