@@ -25,14 +25,26 @@ type AdjustRequest struct {
 	Month        bill.Period
 	Kind         statement.Kind
 	Amount       bill.Micros // From statement.ParseAmount.
-	Currency     string
-	Meter        string // Optional.
+	Currency     string      // Empty selects the only one that the Subscription was billed in.
+	Meter        string      // Optional.
+	Allow        []string    // Reasons from Confirmable.
 }
+
+// Confirmable lists the reasons for refusing an AdjustRequest that --allow turns into warnings.
+var Confirmable = []string{ReasonBeforeActivation, ReasonLargeAmount}
 
 // Validate returns a *bill.InputError for each invalid field.
 func (q AdjustRequest) Validate() error {
 	_, err := bill.ParseReference(q.Subscription)
-	errs := []error{q.Booking.Validate(), err, q.checkMonth(q.Month), statement.CheckCurrency("--currency", q.Currency)}
+	errs := []error{q.Booking.Validate(), err, q.checkMonth(q.Month)}
+	if q.Currency != "" {
+		errs = append(errs, statement.CheckCurrency("--currency", q.Currency))
+	}
+	for _, reason := range q.Allow {
+		if !slices.Contains(Confirmable, reason) {
+			errs = append(errs, bill.Invalidf("invalid --allow %q: use %s", reason, strings.Join(Confirmable, " or ")))
+		}
+	}
 	if q.Kind != statement.Credit && q.Kind != statement.Correction {
 		errs = append(errs, bill.Invalidf("invalid --kind %q: use credit or correction, such as --kind credit", q.Kind))
 	}
@@ -51,56 +63,84 @@ func Adjust(ctx context.Context, store *report.Store, q AdjustRequest) (BookingR
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
-	op := &adjusting{AdjustRequest: q}
-	result, err := q.book(ctx, store, op)
-	result.Warnings = op.warnings
-	return result, err
+	return q.book(ctx, store, q)
 }
 
-// adjusting is the operation of an AdjustRequest.
-type adjusting struct {
-	AdjustRequest
-
-	warnings []string
-}
-
-func (q *adjusting) repeats(ctx context.Context, snap *report.Snapshot, stored []statement.Adjustment) (bool, error) {
+func (q AdjustRequest) repeats(ctx context.Context, snap *report.Snapshot, stored []statement.Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
-		a.Amount == q.Amount && a.Currency == q.Currency && string(a.Meter) == q.Meter, err
+		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Meter) == q.Meter, err
 }
 
-func (q *adjusting) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
+func (q AdjustRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
 	match, err := resolveUnique(ctx, snap, q.Subscription)
 	if err != nil {
 		return nil, err
 	}
-	currencies, err := query[string](ctx, snap, "the currencies", sqlFile("currencies"), pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace})
+	currency, err := q.currency(ctx, snap, match)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(currencies, q.Currency) {
-		message := fmt.Sprintf("The Subscription was never billed in %s. Its currencies: %s.", q.Currency, cmp.Or(strings.Join(currencies, ", "), "none yet"))
-		if slices.Contains(currencies, bill.UnknownCurrency) {
-			message += " To adjust fees in XXX (no currency), first close their month with --assume-currency."
-		}
-		return nil, bill.Refuse(bill.Blocker{Reason: ReasonCurrencyMismatch, Subject: q.Subscription, Message: message})
-	}
-	if err := q.checkActivation(ctx, snap, match.UID); err != nil {
+	doubts, err := q.doubts(ctx, snap, match, currency)
+	if err != nil {
 		return nil, err
 	}
-	return []statement.Adjustment{{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: q.Currency, Amount: q.Amount}}, nil
+	var blockers []bill.Blocker
+	for _, d := range doubts {
+		if slices.Contains(q.Allow, d.Reason) {
+			q.warn(fmt.Sprintf("%s (%s): %s", d.Reason, d.Subject, d.Message))
+			continue
+		}
+		d.Message += " To book it anyway, add --allow " + d.Reason + "."
+		blockers = append(blockers, d)
+	}
+	a := statement.Adjustment{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: currency, Amount: q.Amount}
+	return []statement.Adjustment{a}, bill.Refuse(blockers...)
 }
 
-// checkActivation warns of a month before the activation, which is usually a mistyped year.
-func (q *adjusting) checkActivation(ctx context.Context, snap *report.Snapshot, uid string) error {
-	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
-	later, err := query[time.Time](ctx, snap, "the activation", sql, pgx.NamedArgs{"uid": uid, "to": q.Month.To})
-	if len(later) > 0 {
-		q.warnings = []string{fmt.Sprintf("--period %s is before %s was activated, in %s", q.Month, q.Subscription, bill.MonthOf(later[0]))}
+// currency returns the currency to book in, which the Subscription must have been billed in.
+func (q AdjustRequest) currency(ctx context.Context, snap *report.Snapshot, match report.Match) (string, error) {
+	billed, err := query[string](ctx, snap, "the currencies", sqlFile("currencies"), pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace})
+	switch {
+	case err != nil, slices.Contains(billed, q.Currency):
+		return q.Currency, err
+	case q.Currency == "" && len(billed) == 1 && billed[0] != bill.UnknownCurrency:
+		return billed[0], nil
 	}
-	return err
+	message := "The Subscription was never billed in " + q.Currency + "."
+	if q.Currency == "" {
+		message = "--currency is required unless the Subscription was billed in exactly one."
+	}
+	message += " Its currencies: " + cmp.Or(strings.Join(billed, ", "), "none yet") + "."
+	if slices.Contains(billed, bill.UnknownCurrency) {
+		message += " To adjust fees in XXX (no currency), first close their month with --assume-currency."
+	}
+	return "", bill.Refuse(bill.Blocker{Reason: ReasonCurrencyMismatch, Subject: q.Subscription, Message: message})
+}
+
+// doubts returns the signs of a mistyped month or amount.
+func (q AdjustRequest) doubts(ctx context.Context, snap *report.Snapshot, match report.Match, currency string) (found []bill.Blocker, _ error) {
+	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
+	args := pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace, "currency": currency, "to": q.Month.To}
+	later, err := query[time.Time](ctx, snap, "the activation", sql, args)
+	if err != nil {
+		return nil, err
+	}
+	if len(later) > 0 {
+		found = append(found, bill.Blocker{Reason: ReasonBeforeActivation, Subject: q.Subscription, Message: fmt.Sprintf(
+			"--period %s is before the Subscription was activated, in %s.", q.Month, bill.MonthOf(later[0]))})
+	}
+	largest, err := query[bill.Micros](ctx, snap, "the monthly charges", sqlFile("largest_month"), args)
+	if err != nil {
+		return nil, err
+	}
+	if statement.Disproportionate(q.Amount, largest[0]) {
+		found = append(found, bill.Blocker{Reason: ReasonLargeAmount, Subject: q.Subscription, Message: fmt.Sprintf(
+			"%s %s is more than ten times the most that the Subscription was charged in a month, %s %[2]s. --amount is in currency units, not micros.",
+			q.Amount.Decimal(), currency, largest[0].Decimal())})
+	}
+	return found, nil
 }
 
 // resolveUnique refuses a name that several Subscriptions have had.

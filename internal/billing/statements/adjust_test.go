@@ -3,10 +3,16 @@ package statements_test
 import (
 	"errors"
 	"fmt"
+	"io"
+	"strconv"
+	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -85,9 +91,79 @@ func TestAdjustChecksTheSubscription(t *testing.T) {
 	f.want(f.booked(f.adjust(credit("c2", first.UID, "2027-01", -2)), nil), "created true", "credit 2027-01 in 2027-01 -2")
 }
 
-func TestAdjustWarnsOfAMonthBeforeActivation(t *testing.T) {
+// The Subscription was activated on 2027-01-01 at 00:00, and charged 600 in January and
+// 200 in February.
+func TestAdjustNeedsConfirmationOfLikelyTypos(t *testing.T) {
+	const unit = 1000000
 	f := newFixture(t)
-	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1}) // Activated on 2027-01-01 at 00:00.
-	f.want(f.adjust(credit("c1", "a/web", "2027-01", -1)).Warnings)
-	f.want(f.adjust(credit("c2", "a/web", "2026-12", -1)).Warnings, "--period 2026-12 is before a/web was activated, in 2027-01")
+	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Hours: 2, Micros: 300 * unit}, charges{Hour: at("2027-02-10"), Micros: 200 * unit})
+	f.subscribe("a", "new", charges{Hour: at("2027-01-10"), Micros: 1})
+	f.adjust(credit("tenfold", "a/web", "2027-02", -6000*unit))
+	f.adjust(credit("goodwill", "a/new", "2027-01", -10*unit))
+	correction := credit("correction", "a/web", "2027-01", 6000*unit+1)
+	correction.Kind = statement.Correction
+	for reason, requests := range map[string][]statements.AdjustRequest{
+		"BeforeActivation": {credit("early", "a/web", "2026-12", -1)},
+		"LargeAmount":      {credit("large", "a/web", "2027-01", -6000*unit-1), credit("new", "a/new", "2027-01", -10*unit-1), correction},
+	} {
+		for _, q := range requests {
+			var warned []string
+			q.Warn = func(w string) { warned = append(warned, strings.Fields(w)[0]) }
+			_, err := statements.Adjust(t.Context(), f.Store, q)
+			f.wantRefusal(err, reason+" "+q.Subscription)
+			confirmed := q
+			confirmed.Allow = []string{reason}
+			f.want(f.booked(f.adjust(confirmed), nil)[:1], "created true")
+			f.want(f.booked(f.adjust(q), nil)[:1], "created false") // A repetition needs no confirmation.
+			f.want(warned, reason)
+		}
+	}
+}
+
+func TestAdjustDefaultsToTheOnlyCurrency(t *testing.T) {
+	f := newFixture(t)
+	web := f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1, Currency: "USD"})
+	q := credit("c1", "a/web", "2027-01", -1)
+	q.Currency = ""
+	f.want([]string{f.adjust(q).Adjustments[0].Currency}, "USD")
+	f.Charge(web, charges{Hour: at("2027-01-11"), Micros: 1})
+	f.want(f.booked(f.adjust(q), nil)[:1], "created false")
+	q.ID = "c2"
+	_, err := statements.Adjust(t.Context(), f.Store, q)
+	f.wantRefusal(err, "CurrencyMismatch a/web")
+}
+
+// A credit for a mistyped year holds up later months until it is reversed. It then gets
+// no statement, whether or not its own month is closed.
+func TestReversedTypoGetsNoStatement(t *testing.T) {
+	f := newFixture(t)
+	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 5})
+	for _, month := range []string{"2025-01", "2026-01"} {
+		typo := credit(month, "a/web", month, -1)
+		typo.Allow = []string{statements.ReasonBeforeActivation}
+		f.adjust(typo)
+		_, err := statements.Close(t.Context(), f.Store, closeRequest("2027-01"))
+		f.wantRefusal(err, "EarlierMonthOpen "+month)
+		f.booked(f.reverse("undo-"+month, month))
+	}
+	f.want(lines(f.close(closeRequest("2025-01"))))
+	f.want(lines(f.close(closeRequest("2027-01"))), "1 a/web 2027-01 subscription 5 EUR")
+	f.want(f.differences())
+	f.must(f.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+		rows, err := export.Write(t.Context(), s, export.Request{Month: period("2025-01"), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, io.Discard)
+		f.want([]string{strconv.Itoa(rows)}, "0")
+		return err
+	}))
+}
+
+// Earlier releases issued a statement for a reversed typo. Moving the activation after the
+// close gives the same rows.
+func TestStatementOfAReversedTypoStillVerifies(t *testing.T) {
+	f := newFixture(t)
+	f.subscribe("a", "web", charges{Hour: at("2027-02-10"), Micros: 5})
+	f.adjust(credit("typo", "a/web", "2027-01", -1))
+	f.booked(f.reverse("undo", "typo"))
+	f.want(lines(f.close(closeRequest("2027-01"))), "1 a/web 2027-01 typo -1 EUR", "1 a/web 2027-01 undo 1 EUR")
+	f.Exec("ALTER TABLE subscriptions DISABLE TRIGGER USER; UPDATE subscriptions SET activated_at = '2027-02-01Z'")
+	f.want(f.differences())
 }

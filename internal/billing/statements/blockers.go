@@ -38,7 +38,7 @@ func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []
 	}
 	for _, start := range earlierOpen {
 		month := bill.MonthOf(start).String()
-		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges or adjustments. Close it first, with --period %s.", month)
+		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges or adjustments. Close it first, with --period %s, or reverse the adjustments if they precede the activation.", month)
 	}
 	err := snap.RequireRetained(ctx, d.Month)
 	if dropped, ok := errors.AsType[*bill.RefusalError](err); ok {

@@ -22,6 +22,8 @@ const (
 	ReasonAlreadyReversed  = "AlreadyReversed"
 	ReasonAmbiguousName    = "AmbiguousName"
 	ReasonCurrencyMismatch = "CurrencyMismatch"
+	ReasonBeforeActivation = "BeforeActivation"
+	ReasonLargeAmount      = "LargeAmount"
 )
 
 // A Booking holds the arguments shared by all requests that store (book) adjustments:
@@ -32,6 +34,18 @@ type Booking struct {
 	Now    time.Time
 	Scope  report.Scope
 	DryRun bool
+
+	// Warn, if set, receives each warning before anything is stored, also if the request
+	// is then refused.
+	Warn func(warning string)
+}
+
+func (b Booking) warn(warnings ...string) {
+	for _, w := range warnings {
+		if b.Warn != nil {
+			b.Warn(w)
+		}
+	}
 }
 
 // Validate returns a *bill.InputError for each invalid field.
@@ -51,8 +65,6 @@ func (b Booking) checkMonth(month bill.Period) error {
 type BookingResult struct {
 	Created     bool                   `json:"created"`
 	Adjustments []statement.Adjustment `json:"adjustments"`
-
-	Warnings []string `json:"-"`
 }
 
 // An operation is one way to book adjustments.
@@ -148,8 +160,9 @@ func adjustmentsWithID(ctx context.Context, snap *report.Snapshot, id string) ([
 	return readAdjustments(ctx, snap, "a.id = @id", pgx.NamedArgs{"id": id})
 }
 
+// adjustmentsBilledIn returns the adjustments that belong on the statements of p.
 func adjustmentsBilledIn(ctx context.Context, snap *report.Snapshot, p bill.Period) ([]statement.Adjustment, error) {
-	return readAdjustments(ctx, snap, "a.billing_period >= @from AND a.billing_period < @to", pgx.NamedArgs{"from": p.From, "to": p.To})
+	return readAdjustments(ctx, snap, sqlFile("billed_in"), pgx.NamedArgs{"from": p.From, "to": p.To})
 }
 
 func readAdjustments(ctx context.Context, snap *report.Snapshot, condition string, args pgx.NamedArgs) ([]statement.Adjustment, error) {

@@ -51,9 +51,7 @@ func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingR
 		return BookingResult{}, fmt.Errorf("cannot encode the prices: %w", err)
 	}
 	r := &rerating{RerateRequest: q, pricesJSON: string(prices), namespaces: append([]string{}, q.Scope.Namespaces...)}
-	result, err := q.book(ctx, store, r)
-	result.Warnings = r.warnings
-	return result, err
+	return q.book(ctx, store, r)
 }
 
 // A rerating is the operation of one Rerate call.
@@ -62,7 +60,6 @@ type rerating struct {
 
 	pricesJSON string
 	namespaces []string // Never nil, which would be stored as NULL.
-	warnings   []string
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
@@ -91,7 +88,7 @@ func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []s
 	if err != nil {
 		return nil, err
 	}
-	r.warnings = repriced.Warnings
+	r.warn(repriced.Warnings...)
 	uids, err := snap.UIDs(ctx, r.Subscription)
 	if err != nil {
 		return nil, err
@@ -123,7 +120,7 @@ func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot, 
 		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized AND `+selectedSQL+" LIMIT 1",
 		selection)
 	if len(provisional) > 0 || r.Now.Before(r.Month.To) {
-		r.warnings = append(r.warnings, fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Month))
+		r.warn(fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Month))
 	}
 	return err
 }
@@ -156,7 +153,7 @@ func (r *rerating) differences(changes []bill.DiffItem, earlier []statement.Adju
 		}
 	}
 	if undoes {
-		r.warnings = append(r.warnings, "this undoes an earlier re-rating of charges that the file does not change; to keep it, add its prices to the file")
+		r.warn("this undoes an earlier re-rating of charges that the file does not change; to keep it, add its prices to the file")
 	}
 	return rows, nil
 }

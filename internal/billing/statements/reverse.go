@@ -35,24 +35,14 @@ func Reverse(ctx context.Context, store *report.Store, q ReverseRequest) (Bookin
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
-	r := &reversal{ReverseRequest: q}
-	result, err := q.book(ctx, store, r)
-	result.Warnings = r.warnings
-	return result, err
+	return q.book(ctx, store, q)
 }
 
-// A reversal is the operation of one Reverse call.
-type reversal struct {
-	ReverseRequest
-
-	warnings []string
-}
-
-func (q *reversal) repeats(_ context.Context, _ *report.Snapshot, stored []statement.Adjustment) (bool, error) {
+func (q ReverseRequest) repeats(_ context.Context, _ *report.Snapshot, stored []statement.Adjustment) (bool, error) {
 	return string(stored[0].Reverses) == q.Reverses, nil
 }
 
-func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
+func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
 	rows, err := readAdjustments(ctx, snap, "@id IN (a.id, a.reverses)", pgx.NamedArgs{"id": q.Reverses})
 	if err != nil {
 		return nil, err
@@ -70,7 +60,7 @@ func (q *reversal) prepare(ctx context.Context, snap *report.Snapshot) ([]statem
 	// reversing an earlier one makes it wrong.
 	later, err := query[string](ctx, snap, "the later re-ratings", sqlFile("later_reratings"), pgx.NamedArgs{"id": q.Reverses})
 	for _, id := range later {
-		q.warnings = append(q.warnings, fmt.Sprintf(
+		q.warn(fmt.Sprintf(
 			"re-rating %s was computed on top of %s, so the total will match neither; reverse it too, or run rerate with the intended prices", id, q.Reverses))
 	}
 	return rows, err

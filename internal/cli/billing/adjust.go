@@ -2,6 +2,9 @@ package billing
 
 import (
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -17,19 +20,25 @@ func newAdjustCommand(o *options) *cobra.Command {
 	var period, amount, reverse string
 	var q statements.AdjustRequest
 	cmd := &cobra.Command{
-		Use:   "adjust --id ID --reason TEXT (--reverse ID | --subscription SUB --period MONTH --kind KIND --amount=AMOUNT --currency CURRENCY)",
+		Use:   "adjust --id ID --reason TEXT (--reverse ID | --subscription SUB --period MONTH --kind KIND --amount=AMOUNT)",
 		Short: "Book a credit or correction, or reverse an adjustment",
 		Long: `Add a signed amount to a Subscription's bill. It is billed with the month it
 concerns, or with the first open month if that one is closed. Adjustments cannot
-be edited, only reversed. Repeating a command books nothing.`,
+be edited, only reversed. Repeating a command books nothing. A month before the
+activation, or an amount far above the charges, is refused unless you --allow it.`,
 		Example: `  kubectl finops adjust --database --id ticket-4711 --reason "Outage on 12 January" \
     --subscription acme/acme-platform --period 2027-01 --kind credit --amount=-1.50 --currency EUR
   kubectl finops adjust --database --id ticket-4711-undo --reason "Wrong Subscription" --reverse ticket-4711`,
-		Args: cobra.NoArgs,
+		Args: func(cmd *cobra.Command, args []string) error {
+			return errors.Join(cobra.NoArgs(cmd, args), checkAdjustFlags(cmd))
+		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q.Now, q.Scope = o.now(), o.scope()
 			if cmd.Flags().Changed("reverse") {
 				return runBooking(cmd.Context(), o, statements.ReverseRequest{Booking: q.Booking, Reverses: reverse}, statements.Reverse)
+			}
+			for i, reason := range q.Allow {
+				q.Allow[i] = strings.TrimSpace(reason)
 			}
 			limit, err := o.maxAmount()
 			if err != nil {
@@ -38,25 +47,39 @@ be edited, only reversed. Repeating a command books nothing.`,
 			var badMonth, badAmount error
 			q.Month, badMonth = bill.ParseMonth(period, q.Now)
 			q.Amount, badAmount = statement.ParseAmount(amount, limit)
-			if err := errors.Join(badMonth, badAmount, rejectEmpty(cmd, "meter")); err != nil {
+			if err := errors.Join(badMonth, badAmount, rejectEmpty(cmd, "meter", "currency")); err != nil {
 				return err
 			}
 			return runBooking(cmd.Context(), o, q, statements.Adjust)
 		},
 	}
-	addBookingFlags(cmd, &q.Booking)
+	o.addBookingFlags(cmd, &q.Booking)
 	flags := cmd.Flags()
-	flags.StringVar(&reverse, "reverse", "", "Negate all adjustments with this `ID`")
+	flags.Var(lowercase(&reverse), "reverse", "Negate all adjustments with this `ID`")
 	flags.StringVar(&q.Subscription, "subscription", "", "The Subscription `SUB`: a uid or NAMESPACE/NAME")
 	flags.StringVar(&period, "period", "", "The `MONTH` concerned, such as 2027-01 or last-month")
-	flags.StringVar((*string)(&q.Kind), "kind", "", "The `KIND`: credit (negative) or correction (either sign)")
+	flags.Var(lowercase((*string)(&q.Kind)), "kind", "The `KIND`: credit (negative) or correction (either sign)")
 	flags.StringVar(&amount, "amount", "", "The signed `AMOUNT` in currency units, with at most six decimals")
-	flags.StringVar(&q.Currency, "currency", "", "A `CURRENCY` that the Subscription was billed in, such as EUR")
+	flags.Var(uppercase(&q.Currency), "currency", "A `CURRENCY` that the Subscription was billed in, such as EUR (default: the only one)")
 	flags.StringVar(&q.Meter, "meter", "", "The `METER` concerned, such as "+string(meter.Example)+", or subscription for the fee")
-	cmd.MarkFlagsOneRequired("reverse", "subscription")
-	cmd.MarkFlagsRequiredTogether("subscription", "period", "kind", "amount", "currency")
-	cmd.MarkFlagsMutuallyExclusive("reverse", "subscription")
-	cmd.MarkFlagsMutuallyExclusive("reverse", "meter")
+	flags.StringSliceVar(&q.Allow, "allow", nil, "Book despite these `REASONS`: "+strings.Join(statements.Confirmable, ", "))
+	_ = cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions(statements.Confirmable, cobra.ShellCompDirectiveNoFileComp))
 	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions([]string{"credit", "correction"}, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
+}
+
+// checkAdjustFlags names the flags that are missing, or that a reversal does not take.
+// The errors of cobra's flag groups list the whole group instead.
+func checkAdjustFlags(cmd *cobra.Command) error {
+	flags := []string{"--subscription", "--period", "--kind", "--amount"}
+	given := func(flag string) bool { return cmd.Flags().Changed(strings.TrimPrefix(flag, "--")) }
+	if given("--reverse") {
+		flags = slices.DeleteFunc(append(flags, "--currency", "--meter", "--allow"), func(flag string) bool { return !given(flag) })
+		if len(flags) > 0 {
+			return fmt.Errorf("--reverse negates the whole adjustment: remove %s", strings.Join(flags, ", "))
+		}
+	} else if flags = slices.DeleteFunc(flags, given); len(flags) > 0 {
+		return fmt.Errorf("missing %s: a credit or correction needs --subscription, --period, --kind and --amount", strings.Join(flags, ", "))
+	}
+	return nil
 }

@@ -17,8 +17,9 @@ import (
 )
 
 // addBookingFlags adds the flags that adjust and rerate share.
-func addBookingFlags(cmd *cobra.Command, b *statements.Booking) {
-	cmd.Flags().StringVar(&b.ID, "id", "", "A unique `ID` of your choice, such as a ticket number; it makes retries safe")
+func (o *options) addBookingFlags(cmd *cobra.Command, b *statements.Booking) {
+	b.Warn = func(warning string) { o.warnf("%s", warning) }
+	cmd.Flags().Var(lowercase(&b.ID), "id", "A unique `ID` of your choice, such as a ticket number, stored in lowercase; it makes retries safe")
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "The `TEXT` that explains it to the tenant")
 	cmd.Flags().BoolVar(&b.DryRun, "dry-run", false, "Print the adjustments without storing them")
 	_ = cmd.MarkFlagRequired("id")
@@ -51,9 +52,6 @@ func runBooking[Q interface{ Validate() error }](
 	booked, err := book(ctx, store, q)
 	if err != nil {
 		return err
-	}
-	for _, warning := range booked.Warnings {
-		o.warnf("%s", warning)
 	}
 	return o.print(result{
 		value: booked,

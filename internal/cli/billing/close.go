@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -49,7 +50,7 @@ month is refused with every reason. Closing a month again prints its statements.
 	flags.StringVar(&period, "period", "", "The `MONTH` to close, such as 2027-01 or last-month")
 	flags.StringVar(&q.Issuer, "issuer", "", "The issuer's `NAME` (default: that of the previous close, or the cluster id)")
 	flags.DurationVar(&q.Grace, "grace", statements.DefaultGrace, "How long after its end the month stays open")
-	flags.StringVar(&q.AssumeCurrency, "assume-currency", "", "The `CURRENCY` of fees that were charged without an active PriceBook")
+	flags.Var(uppercase(&q.AssumeCurrency), "assume-currency", "The `CURRENCY` of fees that were charged without an active PriceBook")
 	flags.StringSliceVar(&q.Allow, "allow", nil, "Close despite these `REASONS`: "+strings.Join(statements.Waivable, ", "))
 	flags.BoolVar(&q.DryRun, "dry-run", false, "Check the month and print its statements without storing them")
 	_ = cmd.MarkFlagRequired("period")
@@ -71,6 +72,9 @@ func rejectEmpty(cmd *cobra.Command, names ...string) error {
 func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) error {
 	store, err := o.store(ctx)
 	if err != nil {
+		return err
+	}
+	if err := o.warnOfDefaultIssuer(ctx, q); err != nil {
 		return err
 	}
 	o.progress("Preparing the statements of " + q.Month.String())
@@ -101,6 +105,20 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 				fmt.Fprintf(w, "\n%s can be closed. Nothing was written (dry run).\n", closed.Period)
 			}
 		},
+	})
+}
+
+// warnOfDefaultIssuer warns before a first close that names no issuer.
+func (o *options) warnOfDefaultIssuer(ctx context.Context, q statements.CloseRequest) error {
+	if q.Issuer != "" {
+		return nil
+	}
+	return o.read(ctx, func(snap *report.Snapshot) error {
+		last, err := statements.LastClosed(ctx, snap)
+		if err == nil && last.From.IsZero() {
+			o.warnf(`this first close has no --issuer, so its statements permanently name the cluster id %q as their issuer; add one, such as --issuer "Platform team"`, snap.ClusterID)
+		}
+		return err
 	})
 }
 

@@ -85,7 +85,7 @@ func (o *options) complete(ctx context.Context, name, typed string) ([]string, c
 func (o *options) candidates(ctx context.Context, name string) (values []string, known bool) {
 	switch name {
 	case "period", "from", "to":
-		values = append(values, bill.LastMonth)
+		values = append(values, bill.LastMonth, bill.ThisMonth)
 		for back := range 12 {
 			values = append(values, bill.MonthOf(bill.MonthOf(o.now()).From.AddDate(0, -back, 0)).String())
 		}

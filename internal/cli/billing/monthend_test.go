@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"bytes"
 	"fmt"
 	"net/url"
 	"os"
@@ -36,6 +37,7 @@ func enterPriceDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, content := range map[string][]byte{
 		"prices.yaml": webAtFee(200000), "original.yaml": webAtFee(250000), "huge.yaml": webAtFee(1e15), "empty.yaml": nil,
+		"tiny.yaml": webAtFee(25), "minutely.yaml": bytes.Replace(webAtFee(1e15), []byte("1h"), []byte("1m"), 1),
 	} {
 		if err := os.WriteFile(name, content, 0o600); err != nil {
 			t.Fatal(err)
@@ -171,6 +173,23 @@ func TestRerateReplacesEarlierReratings(t *testing.T) {
 	}
 }
 
+func TestAdjustIgnoresCase(t *testing.T) {
+	db := billingtest.New(t)
+	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "web"}), billingtest.Charge{Hour: billingtest.At("2027-01-10"), Micros: 1})
+	const credit = "adjust --reason Outage --subscription acme/web --amount=-1 "
+	for _, step := range [][2]string{
+		{credit + "--id INC-4711 --period this-month --kind Credit --currency eur", "Booked inc-4711."},
+		{credit + "--id inc-4711 --period 2027-02 --kind credit --currency EUR", "inc-4711 was already booked"},
+		{credit + "--id INC-4711 --period 2027-02 --kind credit", "inc-4711 was already booked"},
+		{"adjust --reason Undo --id UNDO --reverse INC-4711", "Booked undo."},
+		{"adjust --reason Undo --id UNDO --reverse INC-4711", "undo was already booked"},
+	} {
+		if got := runPlugin(t, db.DSN, shellWords(step[0])...).wantCode(t, 0); !strings.Contains(got.stdout, step[1]) {
+			t.Errorf("%s: got %q, want %q", step[0], got.stdout, step[1])
+		}
+	}
+}
+
 func TestMonthEndRejectsBadInput(t *testing.T) {
 	db := billingtest.Released(t)
 	enterPriceDirectory(t)
@@ -189,6 +208,14 @@ func TestMonthEndRejectsBadInput(t *testing.T) {
 		{closeJanuary + "-n acme", exitUsage, "whole cluster"},
 		{closeJanuary + "-o xml", exitUsage, "use table"},
 		{creditJanuary + "--period 2027-03", exitUsage, "such as 2027-02"},
+		{creditJanuary + "--period 2072-01", exitUsage, "such as 2027-02"},
+		{creditJanuary + "--period 2026-01", exitRefused, "add --allow BeforeActivation"},
+		{creditJanuary + "--amount=-1500", exitRefused, "add --allow LargeAmount"},
+		{creditJanuary + "--amount=-1500 --allow LargeAmount --dry-run", 0, "Warning: LargeAmount"},
+		{creditJanuary + "--allow HoursMissing", exitUsage, "use BeforeActivation or LargeAmount"},
+		{creditJanuary + `--currency ""`, exitUsage, "--currency is empty"},
+		{"adjust --id c1 --reason Outage --subscription acme/acme-web --amount=-1", exitUsage, "missing --period, --kind:"},
+		{closeJanuary + "--dry-run", 0, "Warning: this first close has no --issuer"},
 		{creditJanuary + "--amount=-1,50", exitUsage, "such as --amount=-1.50"},
 		{creditJanuary + "--amount=1.50", exitUsage, "a credit is negative"},
 		{creditJanuary + "--amount=-9000000000", exitUsage, "MAX_CHARGE_MICROS"},
@@ -207,6 +234,8 @@ func TestMonthEndRejectsBadInput(t *testing.T) {
 		{rerateJanuary + "-f absent.yaml", exitUsage, "such as -f prices.yaml"},
 		{rerateJanuary + "-f empty.yaml", exitUsage, "kind: PriceBook"},
 		{rerateJanuary + "-f huge.yaml", exitUsage, "MAX_CHARGE_MICROS"},
+		{rerateJanuary + "-f tiny.yaml --dry-run", 0, "Warning: TinyAmount"},
+		{rerateJanuary + "-f minutely.yaml", exitUsage, "Warning: ShortFeePeriod"},
 		{rerateJanuary + `--subscription ""`, exitUsage, "--subscription is empty"},
 		{"statements --period january", exitUsage, "such as 2027-01"},
 	} {

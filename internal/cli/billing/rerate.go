@@ -35,7 +35,7 @@ hold every corrected price. Undo it with adjust --reverse.`,
 			return runBooking(cmd.Context(), o, q, statements.Rerate)
 		},
 	}
-	addBookingFlags(cmd, &q.Booking)
+	o.addBookingFlags(cmd, &q.Booking)
 	flags := cmd.Flags()
 	flags.StringVar(&period, "period", "", "The `MONTH` to reprice, such as 2027-01 or last-month")
 	flags.StringVarP(&file, "filename", "f", "", "The `FILE` with a PriceBook and/or Offerings, or - for standard input")

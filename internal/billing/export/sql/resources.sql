@@ -53,7 +53,8 @@ WITH billed AS NOT MATERIALIZED (
       FROM adjustments AS a
       JOIN subscriptions AS v ON v.cluster_id = a.cluster_id AND v.id = a.subscription_version_id
      WHERE a.cluster_id = @cluster_id AND a.billing_period = @from AND (@namespaces::text[] IS NULL OR v.namespace = ANY (@namespaces))
-       AND (@owned::uuid[] IS NULL OR v.uid = ANY (@owned))
+       AND (@owned::uuid[] IS NULL OR v.uid = ANY (@owned)) AND NOT
+{{void_adjustment}}
 ), records (uid, record) AS (
     SELECT uid, json_build_object('version', json_build_object(
                'id', id, 'namespace', namespace, 'name', name, 'offering', offering_namespace || '/' || offering_name,

@@ -13,6 +13,7 @@ SELECT month
  WHERE charged.first_hour IS NOT NULL
  UNION
 SELECT billing_period
-  FROM adjustments
- WHERE cluster_id = @cluster_id AND billing_period >= @from AND billing_period < @to
+  FROM adjustments AS a
+ WHERE cluster_id = @cluster_id AND billing_period >= @from AND billing_period < @to AND NOT
+{{void_adjustment}}
  ORDER BY 1

@@ -11,6 +11,8 @@ const (
 
 	// LastMonth names the month before the current one.
 	LastMonth = "last-month"
+	// ThisMonth names the current month.
+	ThisMonth = "this-month"
 )
 
 // A Period is a range of whole UTC hours. To is exclusive.
@@ -32,11 +34,14 @@ func MonthNamed(name string) Period {
 	return MonthOf(start)
 }
 
-// ParsePeriod parses 2027-01, 2027-01-15, 2027-01-15T09 or last-month, which is
-// relative to now. It returns an *InputError for anything else.
+// ParsePeriod parses 2027-01, 2027-01-15, 2027-01-15T09, or this-month or last-month,
+// which are relative to now. It returns an *InputError for anything else.
 func ParsePeriod(text string, now time.Time) (Period, error) {
 	trimmed := strings.TrimSpace(text)
-	if trimmed == LastMonth {
+	switch strings.ToLower(trimmed) {
+	case ThisMonth:
+		return MonthOf(now), nil
+	case LastMonth:
 		return MonthOf(MonthOf(now).From.Add(-time.Hour)), nil
 	}
 	for layout, length := range map[string]time.Duration{monthLayout: 0, time.DateOnly: 24 * time.Hour, hourLayout: time.Hour} {
@@ -50,14 +55,14 @@ func ParsePeriod(text string, now time.Time) (Period, error) {
 			return Period{From: t, To: t.Add(length)}, nil
 		}
 	}
-	return Period{}, Invalidf("invalid period %q: use a UTC month (2027-01), day (2027-01-15) or hour (2027-01-15T09), or last-month", text)
+	return Period{}, Invalidf("invalid period %q: use a UTC month (2027-01), day (2027-01-15) or hour (2027-01-15T09), this-month or last-month", text)
 }
 
 // ParseMonth is ParsePeriod for whole months only.
 func ParseMonth(text string, now time.Time) (Period, error) {
 	p, err := ParsePeriod(text, now)
 	if err != nil || !p.IsMonth() {
-		return Period{}, Invalidf("invalid month %q: use a UTC month such as 2027-01, or last-month", text)
+		return Period{}, Invalidf("invalid month %q: use a UTC month such as 2027-01, this-month or last-month", text)
 	}
 	return p, nil
 }

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"math"
 	"regexp"
 	"strconv"
 	"strings"
@@ -40,18 +41,27 @@ func Within(amount bill.Micros, limit money.Micros) bool {
 	return -limit <= money.Micros(amount) && money.Micros(amount) <= limit
 }
 
+// Disproportionate reports whether an adjustment of either sign exceeds ten times a
+// month's charges. Up to ten currency units never do, so that goodwill on a new
+// Subscription needs no confirmation.
+func Disproportionate(amount, monthly bill.Micros) bool {
+	const factor = 10
+	limit := max(money.Micros(monthly), money.PerUnit)
+	return limit <= math.MaxInt64/factor && !Within(amount, limit*factor)
+}
+
 // CheckCurrency validates a currency code. flag names it in the error.
 func CheckCurrency(flag, code string) error {
 	if !currencyPattern.MatchString(code) || code == bill.UnknownCurrency {
-		return bill.Invalidf("invalid %s %q: use the ISO 4217 code of a currency in capitals, such as EUR", flag, code)
+		return bill.Invalidf("invalid %s %q: use the ISO 4217 code of a currency, such as EUR", flag, code)
 	}
 	return nil
 }
 
-// CheckID validates the id of an adjustment.
+// CheckID validates the id of an adjustment, in the lowercase form in which it is stored.
 func CheckID(flag, id string) error {
 	if !idPattern.MatchString(id) {
-		return bill.Invalidf("invalid %s %q: use up to 63 lowercase letters, digits, dots and hyphens, starting with a letter or digit, such as ticket-4711", flag, id)
+		return bill.Invalidf("invalid %s %q: use up to 63 letters, digits, dots and hyphens, starting with a letter or digit, such as ticket-4711", flag, id)
 	}
 	return nil
 }
