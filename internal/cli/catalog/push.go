@@ -98,7 +98,7 @@ func push(ctx context.Context, registry *oci.Client, subPath string, artifacts [
 	results := make([]pushResult, len(artifacts))
 	for i, a := range artifacts {
 		r := pushResult{Component: a.Component, Version: a.Version, Digest: a.Manifest.Describe().Digest.String()}
-		switch existing, err := registry.Resolve(ctx, ocm.Repository{SubPath: subPath, Component: a.Component}.Path(), ocm.Tag(a.Version)); {
+		switch existing, err := registry.ResolveForPush(ctx, ocm.Repository{SubPath: subPath, Component: a.Component}.Path(), ocm.Tag(a.Version)); {
 		case problem.ReasonOf(err) == problem.NotFound:
 			r.Result = "pushed"
 		case err != nil:

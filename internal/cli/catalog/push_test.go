@@ -59,6 +59,17 @@ func TestPushWithTLSAndCredentials(t *testing.T) {
 	wantEqual(t, false, strings.Contains(docker(registrytest.Password).run(t, exitFailed, push), registrytest.Password))
 }
 
+func TestPushCreatesQuayRepositories(t *testing.T) {
+	t.Parallel()
+	proxy := registrytest.Start(t, registrytest.Options{}).Proxy(t)
+	proxy.Model(registrytest.Model{Service: registrytest.Quay, Project: "team"})
+	push := "solarctl package push " + examples + "patch --password-stdin --username " + registrytest.Username + " --registry http://" + proxy.Config.Host
+	user := shell{stdin: registrytest.Password}
+	wantText(t, user.run(t, exitFailed, push+"/other"), "its project exists")
+	wantText(t, user.run(t, 0, push+"/team"), "pushed")
+	wantText(t, user.run(t, 0, push+"/team"), "unchanged")
+}
+
 func TestRegistryObjectAloneSendsNoPasswordWithoutTLS(t *testing.T) {
 	t.Parallel()
 	host := registrytest.Start(t, registrytest.Options{Auth: true}).Config.Host

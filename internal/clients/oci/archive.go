@@ -1,7 +1,6 @@
 package oci
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -76,11 +75,11 @@ func (c *Client) pushEntry(ctx context.Context, source archive, entry ArchiveEnt
 		implied = v1.MediaTypeImageIndex
 	}
 	root := v1.Descriptor{MediaType: cmp.Or(manifest.MediaType, implied), Digest: entry.Digest, Size: int64(len(data))}
-	repository := c.repository(entry.Repository)
+	ctx, repository := c.repository(ctx, entry.Repository)
 	if err := oras.CopyGraph(ctx, source, repository, root, oras.DefaultCopyGraphOptions); err != nil || entry.Tag == "" {
 		return err
 	}
-	return repository.PushReference(ctx, root, bytes.NewReader(data), entry.Tag)
+	return c.pushTag(ctx, repository, root, data, entry.Tag)
 }
 
 // archive implements oras-go's content.ReadOnlyStorage.

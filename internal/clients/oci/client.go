@@ -19,6 +19,7 @@ import (
 
 	"oras.land/oras-go/v2/registry"
 	"oras.land/oras-go/v2/registry/remote/auth"
+	"oras.land/oras-go/v2/registry/remote/errcode"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
@@ -91,7 +92,7 @@ func New(config Config) (*Client, error) {
 	c.auth = &auth.Client{
 		Client:     &http.Client{Transport: transport, CheckRedirect: checkRedirect},
 		Credential: auth.StaticCredential(config.Host, config.Credential),
-		Cache:      auth.NewCache(),
+		Cache:      tokenCache{auth.NewCache()},
 	}
 	return c, nil
 }
@@ -105,7 +106,7 @@ func (c *Client) Ping(ctx context.Context) error {
 	switch {
 	case r.status == http.StatusNotFound:
 		return problem.New(problem.RegistryUnreachable, "%s does not serve the OCI registry API: %v", c.base.Host, err)
-	case r.status == http.StatusUnauthorized && c.anonymous:
+	case c.anonymous && (r.status == http.StatusUnauthorized || r.tokenStatus == http.StatusUnauthorized || r.tokenStatus == http.StatusForbidden):
 		return nil // Anonymous tokens may be valid for public repositories only.
 	}
 	return err
@@ -135,8 +136,10 @@ func sameOrigin(a, b *url.URL) bool {
 
 type response struct {
 	status int
-	header http.Header
-	body   []byte
+	// tokenStatus is set instead of status if the token service refused.
+	tokenStatus int
+	header      http.Header
+	body        []byte
 }
 
 // do reads at most limit bytes, whatever size the registry declares. The status is
@@ -152,7 +155,13 @@ func (c *Client) do(ctx context.Context, method string, target *url.URL, limit i
 	}
 	request.Header.Set("Accept", acceptedTypes)
 	raw, err := c.auth.Do(request)
-	if err != nil {
+	if errors.Is(err, auth.ErrBasicCredentialNotFound) {
+		// Harbor answers an expired token with a Basic challenge, which an anonymous client cannot meet.
+		raw, err = c.auth.Do(request.WithContext(withoutCachedTokens(ctx)))
+	}
+	if refused, ok := errors.AsType[*errcode.ErrorResponse](err); ok {
+		return response{tokenStatus: refused.StatusCode}, c.classify(operation, err)
+	} else if err != nil {
 		return response{}, c.classify(operation, err)
 	}
 	defer func() { _ = raw.Body.Close() }()

@@ -2,6 +2,7 @@ package oci
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"oras.land/oras-go/v2/registry/remote/auth"
@@ -10,7 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
-// ErrDeleteRefused means that deletion is disabled in the registry.
+// ErrDeleteRefused means that deletion is disabled in the registry, or that a tag is immutable.
 var ErrDeleteRefused error = problem.New(problem.PushFailed, "the registry does not allow deletion")
 
 // Delete removes a manifest. Most registries remove all its tags with it; for the
@@ -35,13 +36,17 @@ func (c *Client) Delete(ctx context.Context, repository, manifestDigest string, 
 }
 
 func (c *Client) deleteReference(ctx context.Context, repository, reference string) error {
-	ctx = auth.AppendScopesForHost(ctx, c.base.Host, auth.ScopeRepository(repository, auth.ActionDelete))
-	r, err := c.request(ctx, http.MethodDelete, repository, "manifests", reference, maxPageBytes)
+	r, err := c.request(c.withScope(ctx, repository, auth.ActionDelete), http.MethodDelete, repository, "manifests", reference, maxPageBytes)
+	if r.tokenStatus == http.StatusBadRequest { // Quay rejects the action delete, and lets push delete.
+		r, err = c.request(c.withScope(ctx, repository, auth.ActionPush), http.MethodDelete, repository, "manifests", reference, maxPageBytes)
+	}
 	switch {
 	case r.status == http.StatusAccepted, r.status == http.StatusNoContent, problem.ReasonOf(err) == problem.NotFound:
 		return nil
 	case r.status == http.StatusMethodNotAllowed, r.status == http.StatusBadRequest: // The distribution specification allows both.
 		return ErrDeleteRefused
+	case r.status == http.StatusPreconditionFailed: // Harbor's answer if a tag is immutable.
+		return fmt.Errorf("%w of a manifest with an immutable tag", ErrDeleteRefused)
 	}
 	return err
 }

@@ -43,7 +43,8 @@ func (c *Client) classify(operation string, err error) error {
 
 func statusError(operation string, status int, header http.Header) error {
 	if status == http.StatusUnauthorized || status == http.StatusForbidden {
-		return problem.New(problem.AuthenticationFailed, "%s: HTTP %d; check the credentials and their permissions", operation, status)
+		return problem.New(problem.AuthenticationFailed, "%s: HTTP %d; check the credentials and their permissions, that they have not expired, "+
+			"and that the repository or its project exists", operation, status)
 	}
 	err := problem.New(problem.RegistryUnreachable, "%s: HTTP %d %s", operation, status, http.StatusText(status))
 	err.RetryAfter = min(retryAfter(header), maxRetryAfter)

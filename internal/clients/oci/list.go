@@ -30,16 +30,19 @@ var linkPattern = regexp.MustCompile(`<([^>]*)>([^<]*)`)
 // Repositories lists the registry's repositories. It fails with NotFound if the
 // registry does not offer the listing to this user. See Tags for other errors.
 func (c *Client) Repositories(ctx context.Context) ([]string, error) {
-	ctx = auth.AppendScopesForHost(ctx, c.base.Host, auth.ScopeRegistryCatalog)
-	target := c.base.JoinPath("_catalog")
-	first, err := c.do(ctx, http.MethodGet, target, maxPageBytes)
+	scoped, target := auth.AppendScopesForHost(ctx, c.base.Host, auth.ScopeRegistryCatalog), c.base.JoinPath("_catalog")
+	first, err := c.do(scoped, http.MethodGet, target, maxPageBytes)
+	if first.tokenStatus == http.StatusBadRequest { // Quay rejects the scope, and needs none.
+		scoped = ctx
+		first, err = c.do(scoped, http.MethodGet, target, maxPageBytes)
+	}
 	if first.status == http.StatusMethodNotAllowed || problem.ReasonOf(err) == problem.AuthenticationFailed {
 		return nil, problem.New(problem.NotFound, "the registry does not list its repositories: %v", err)
 	}
 	if err != nil {
 		return nil, reclassify(err, problem.ListingIncomplete, problem.TooLarge)
 	}
-	return c.list(ctx, target, first, maxRepositories)
+	return c.list(scoped, target, first, maxRepositories)
 }
 
 // Tags lists a repository's tags in the registry's order. It fails with NotFound for
@@ -49,7 +52,7 @@ func (c *Client) Tags(ctx context.Context, repository string) ([]string, error) 
 	if err := validateName(problem.NotFound, repository, ""); err != nil {
 		return nil, err
 	}
-	ctx = c.withPullScope(ctx, repository)
+	ctx = c.withScope(ctx, repository, auth.ActionPull)
 	target := c.base.JoinPath(repository, "tags", "list")
 	first, err := c.do(ctx, http.MethodGet, target, maxPageBytes)
 	if err != nil {

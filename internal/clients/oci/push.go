@@ -4,16 +4,25 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
+	v1 "github.com/opencontainers/image-spec/specs-go/v1"
 	"oras.land/oras-go/v2/registry"
 	"oras.land/oras-go/v2/registry/remote"
+	"oras.land/oras-go/v2/registry/remote/auth"
 	"oras.land/oras-go/v2/registry/remote/errcode"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
+
+// ErrTagImmutable means that the registry refuses to point an existing tag at other content.
+var ErrTagImmutable error = problem.New(problem.PushFailed, "the tag is immutable; exempt it from the registry's immutability rules")
 
 // An upload gets Config.Timeout once more for each of these.
 const bytesPerTimeout = 8 << 20
@@ -38,7 +47,7 @@ func (c *Client) PushManifest(ctx context.Context, path string, manifest ocm.Blo
 			return err
 		}
 	}
-	repository := c.repository(path)
+	ctx, repository := c.repository(ctx, path)
 	for _, blob := range blobs {
 		if err := c.pushBlob(ctx, repository, blob); err != nil {
 			return c.pushError(path, err)
@@ -47,7 +56,7 @@ func (c *Client) PushManifest(ctx context.Context, path string, manifest ocm.Blo
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	for _, tag := range tags {
-		if err := repository.PushReference(ctx, content, bytes.NewReader(manifest.Data), tag); err != nil {
+		if err := c.pushTag(ctx, repository, content, manifest.Data, tag); err != nil {
 			return c.pushError(path, err)
 		}
 	}
@@ -63,6 +72,25 @@ func (c *Client) Tag(ctx context.Context, repository, reference, tag string) err
 	return c.PushManifest(ctx, repository, manifest, nil, tag)
 }
 
+// pushTag is idempotent even for an immutable tag, which Harbor and Amazon ECR refuse to
+// write again with the same content.
+func (c *Client) pushTag(ctx context.Context, repository *remote.Repository, content v1.Descriptor, data []byte, tag string) error {
+	err := repository.PushReference(ctx, content, bytes.NewReader(data), tag)
+	refusal := refusalOf(err)
+	if refusal == nil {
+		return err
+	}
+	path := repository.Reference.Repository
+	existing, _ := c.Resolve(ctx, path, tag) // If this fails, the refusal is the better error.
+	switch {
+	case existing == content.Digest.String():
+		return nil
+	case existing != "" && (refusal.StatusCode == http.StatusPreconditionFailed || strings.Contains(refusal.Errors.Error(), "immutab")):
+		return fmt.Errorf("push to %s:%s: HTTP %d: %w", path, tag, refusal.StatusCode, ErrTagImmutable)
+	}
+	return err
+}
+
 // pushBlob sets a deadline, because a registry that stops reading would otherwise block
 // the upload forever.
 func (c *Client) pushBlob(ctx context.Context, repository *remote.Repository, blob ocm.Blob) error {
@@ -75,20 +103,36 @@ func (c *Client) pushBlob(ctx context.Context, repository *remote.Repository, bl
 	return repository.Blobs().Push(ctx, content, bytes.NewReader(blob.Data))
 }
 
-func (c *Client) repository(path string) *remote.Repository {
-	return &remote.Repository{Client: c.auth, PlainHTTP: c.base.Scheme == "http", Reference: registry.Reference{Registry: c.base.Host, Repository: path}}
+// repository returns a repository to push to. The context asks for push access from the
+// first request on, because Quay denies the check for a blob in a new repository otherwise.
+func (c *Client) repository(ctx context.Context, path string) (context.Context, *remote.Repository) {
+	return c.withScope(ctx, path, auth.ActionPush),
+		&remote.Repository{Client: c.auth, PlainHTTP: c.base.Scheme == "http", Reference: registry.Reference{Registry: c.base.Host, Repository: path}}
+}
+
+// refusalOf returns the response in err if repeating the request would not change it, or nil.
+func refusalOf(err error) *errcode.ErrorResponse {
+	if r, ok := errors.AsType[*errcode.ErrorResponse](err); ok && r.StatusCode < http.StatusInternalServerError && r.StatusCode != http.StatusTooManyRequests {
+		return r
+	}
+	return nil
 }
 
 func (c *Client) pushError(path string, err error) error {
-	if err == nil {
-		return nil
+	if err == nil || errors.Is(err, ErrTagImmutable) {
+		return err
 	}
 	if classified, ok := errors.AsType[*problem.Error](err); ok {
 		return classified
 	}
-	classified := c.classify("push to "+path, err)
-	if r, ok := errors.AsType[*errcode.ErrorResponse](err); ok && r.StatusCode < http.StatusInternalServerError && r.StatusCode != http.StatusTooManyRequests {
+	classified, refusal := c.classify("push to "+path, err), refusalOf(err)
+	switch {
+	case refusal != nil && slices.ContainsFunc(refusal.Errors, func(e errcode.Error) bool { return e.Code == errcode.ErrorCodeNameUnknown }):
+		return problem.New(problem.PushFailed, "push to %s: the repository does not exist; create it, or let the registry create repositories on push", path)
+	case refusal != nil:
 		return reclassify(classified, problem.PushFailed, problem.RegistryUnreachable)
+	case errors.Is(err, io.EOF): // Amazon ECR can close the connection instead of answering NAME_UNKNOWN.
+		return problem.New(problem.RegistryUnreachable, "%v; if this persists, check that the repository exists", classified)
 	}
 	return classified
 }

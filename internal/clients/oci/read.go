@@ -36,6 +36,16 @@ func (c *Client) Resolve(ctx context.Context, repository, tag string) (string, e
 	return digest.FromBytes(data).String(), nil
 }
 
+// ResolveForPush is Resolve for a caller that would push a missing tag. Quay denies
+// reading a repository that does not exist, and creates it when asked for push access.
+func (c *Client) ResolveForPush(ctx context.Context, repository, tag string) (string, error) {
+	resolved, err := c.Resolve(ctx, repository, tag)
+	if c.anonymous || problem.ReasonOf(err) != problem.AuthenticationFailed {
+		return resolved, err
+	}
+	return c.Resolve(c.withScope(ctx, repository, auth.ActionPush), repository, tag)
+}
+
 // Read returns an Open Component Model component version. It takes three requests, or
 // four if the tag points to an OCI index. It fails with NotFound if the tag does not
 // exist or is another kind of artifact.
@@ -94,12 +104,7 @@ func (c *Client) request(ctx context.Context, method, repository, endpoint, refe
 	if err := validateName(problem.NotFound, repository, reference); err != nil {
 		return response{}, err
 	}
-	return c.do(c.withPullScope(ctx, repository), method, c.base.JoinPath(repository, endpoint, reference), limit)
-}
-
-// withPullScope lets oras-go send a cached token without waiting for a challenge.
-func (c *Client) withPullScope(ctx context.Context, repository string) context.Context {
-	return auth.AppendScopesForHost(ctx, c.base.Host, auth.ScopeRepository(repository, auth.ActionPull))
+	return c.do(c.withScope(ctx, repository, auth.ActionPull), method, c.base.JoinPath(repository, endpoint, reference), limit)
 }
 
 // validateName keeps names from descriptors and webhooks from altering a URL.

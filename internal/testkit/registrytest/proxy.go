@@ -21,6 +21,8 @@ type Proxy struct {
 	// Forward passes a request to the registry.
 	Forward http.HandlerFunc
 
+	registry *Registry
+
 	mu      sync.Mutex
 	counts  map[string]int
 	match   string
@@ -37,7 +39,7 @@ func (r *Registry) Proxy(t T) *Proxy {
 	forward := httputil.NewSingleHostReverseProxy(target)
 	forward.Transport = r.http.Transport
 	forward.ErrorLog = log.New(io.Discard, "", 0) // A controller that stops cancels its requests.
-	p := &Proxy{Forward: forward.ServeHTTP, counts: map[string]int{}}
+	p := &Proxy{Forward: forward.ServeHTTP, registry: r, counts: map[string]int{}}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		p.mu.Lock()
 		p.counts[strings.TrimSpace(request.Method+" "+endpointPattern.FindString(request.URL.Path))]++
