@@ -89,12 +89,13 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               flavor:
-                description: 'Flavor is the format of webhook requests: generic, zot
-                  or distribution.'
+                description: 'Flavor is the format of webhook requests: generic, zot,
+                  distribution or harbor.'
                 enum:
                 - generic
                 - zot
                 - distribution
+                - harbor
                 type: string
               hostname:
                 description: Hostname is host[:port].
@@ -106,6 +107,17 @@ spec:
               plainHTTP:
                 description: PlainHTTP disables TLS.
                 type: boolean
+              renderPrefix:
+                description: |-
+                  RenderPrefix is the path below which the rendered artifacts and indexes of Targets
+                  are pushed. The default is solar. After a change, their clusters must be
+                  bootstrapped again.
+                maxLength: 128
+                type: string
+                x-kubernetes-validations:
+                - message: must be a lower-case repository path without a leading
+                    or trailing slash, such as platform/solar
+                  rule: self.matches('^[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$')
               scanInterval:
                 description: ScanInterval is the time between scans. Without it the
                   registry is not scanned.
@@ -139,6 +151,16 @@ spec:
                   TargetCertSecretName is the Secret with the registry's CA certificate on target
                   clusters.
                 type: string
+              targetProvider:
+                description: |-
+                  TargetProvider is the cloud whose identity Flux uses on target clusters, in place of
+                  a pull Secret: aws, azure or gcp. The default, generic, uses none.
+                enum:
+                - generic
+                - aws
+                - azure
+                - gcp
+                type: string
               targetPullSecretName:
                 description: TargetPullSecretName is the pull Secret on target clusters.
                 type: string
@@ -151,6 +173,10 @@ spec:
             x-kubernetes-validations:
             - message: webhookPath requires flavor
               rule: '!has(self.webhookPath) || has(self.flavor)'
+            - message: remove targetPullSecretName, or Flux ignores targetProvider
+              rule: '!has(self.targetProvider) || self.targetProvider == ''generic''
+                || !has(self.targetPullSecretName) || size(self.targetPullSecretName)
+                == 0'
           status:
             description: RegistryStatus reports the outcome of discovery.
             properties:

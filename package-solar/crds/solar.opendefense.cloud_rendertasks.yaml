@@ -173,6 +173,10 @@ spec:
                 - name
                 type: object
                 x-kubernetes-map-type: atomic
+              renderPrefix:
+                description: RenderPrefix is that of the destination Registry, or
+                  empty for the default.
+                type: string
               repository:
                 description: Repository is the destination repository.
                 type: string
@@ -231,6 +235,9 @@ spec:
             - message: RenderTask is immutable
               rule: has(self.failedJobTTL) == has(oldSelf.failedJobTTL) && (!has(self.failedJobTTL)
                 || self.failedJobTTL == oldSelf.failedJobTTL)
+            - message: RenderTask is immutable
+              rule: has(self.renderPrefix) == has(oldSelf.renderPrefix) && (!has(self.renderPrefix)
+                || self.renderPrefix == oldSelf.renderPrefix)
           status:
             description: RenderTaskStatus describes the output.
             properties:

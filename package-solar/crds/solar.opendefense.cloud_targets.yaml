@@ -188,6 +188,26 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              formerIndexes:
+                description: |-
+                  FormerIndexes are the indexes that remain where the Target published before its
+                  Registry's host or renderPrefix changed. They are no longer updated.
+                items:
+                  description: A FormerIndex is the last index that a Target published
+                    at another location.
+                  properties:
+                    digest:
+                      description: Digest is the digest of its manifest.
+                      type: string
+                    reference:
+                      description: Reference is its OCI reference.
+                      type: string
+                  required:
+                  - digest
+                  - reference
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               index:
                 description: Index is the last published index.
                 properties:

@@ -68,7 +68,7 @@ func newFixture(t *testing.T, secure bool) *fixture {
 
 	f.startControllers()
 	f.bootstrap = index.BootstrapName(objects.Ref(f.target))
-	f.run(string(index.Bootstrap(objects.Ref(f.target), f.host, f.namespace, objects.Access(registry))), "apply", "--validate=strict", "-f", "-")
+	f.run(string(index.Bootstrap(objects.Ref(f.target), f.host, objects.RenderPrefix(registry), f.namespace, objects.Access(registry))), "apply", "--validate=strict", "-f", "-")
 	f.run("", "patch", "ocirepository", f.bootstrap, "-n", f.namespace, "--type=merge", "-p", `{"spec":{"interval":"1s"}}`)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -89,7 +89,7 @@ func (f *fixture) secureRegistry() v1alpha1.RegistrySpec {
 		}})
 	return v1alpha1.RegistrySpec{
 		Hostname: config.Host, CABundle: string(config.CABundle), SolarSecretRef: &v1alpha1.LocalObjectReference{Name: "login"},
-		TargetPullSecretName: "login", TargetCertSecretName: "ca",
+		TargetPullSecretName: "login", TargetCertSecretName: "ca", RenderPrefix: "team/rendered",
 	}
 }
 

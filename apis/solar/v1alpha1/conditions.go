@@ -16,6 +16,7 @@ const (
 	TypeReleasesResolved         = "ReleasesResolved"
 	TypePlanned                  = "Planned"
 	TypeIndexPublished           = "IndexPublished"
+	TypeIndexMoved               = "IndexMoved"
 	TypeComponentVersionResolved = "ComponentVersionResolved"
 	TypeDependenciesReady        = "DependenciesReady"
 	TypeRendered                 = "Rendered"
@@ -95,6 +96,7 @@ const (
 // Reasons of Targets.
 const (
 	ReasonMissingSolarSecretRef = "MissingSolarSecretRef"
+	ReasonBootstrapRequired     = "BootstrapRequired"
 	ReasonNoConflicts           = "NoConflicts"
 	ReasonNoReleaseBindings     = "NoReleaseBindings"
 	ReasonPlanned               = "Planned"

@@ -7,6 +7,10 @@ const (
 	// AnnotationPromoteWave starts a wave of a Profile with a Manual health gate.
 	AnnotationPromoteWave = Group + "/promote-wave"
 
+	// AnnotationBootstrapped on a Target is the index reference that its cluster follows.
+	// If that is the current one, the former indexes are deleted.
+	AnnotationBootstrapped = Group + "/bootstrapped"
+
 	// AnnotationResolveNow on a Namespace or ComponentVersion resolves dependencies
 	// without waiting for more versions to arrive. Each new value takes effect once.
 	AnnotationResolveNow = Group + "/resolve-now"

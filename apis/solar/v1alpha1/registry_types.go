@@ -17,6 +17,7 @@ const (
 
 // RegistrySpec says how to reach and scan a registry.
 // +kubebuilder:validation:XValidation:rule="!has(self.webhookPath) || has(self.flavor)",message="webhookPath requires flavor"
+// +kubebuilder:validation:XValidation:rule="!has(self.targetProvider) || self.targetProvider == 'generic' || !has(self.targetPullSecretName) || size(self.targetPullSecretName) == 0",message="remove targetPullSecretName, or Flux ignores targetProvider"
 type RegistrySpec struct {
 	// Hostname is host[:port].
 	// +kubebuilder:validation:MaxLength=261
@@ -45,9 +46,23 @@ type RegistrySpec struct {
 	// +optional
 	TargetPullSecretName string `json:"targetPullSecretName,omitempty"`
 
-	// Flavor is the format of webhook requests: generic, zot or distribution.
+	// TargetProvider is the cloud whose identity Flux uses on target clusters, in place of
+	// a pull Secret: aws, azure or gcp. The default, generic, uses none.
 	// +optional
-	// +kubebuilder:validation:Enum=generic;zot;distribution
+	// +kubebuilder:validation:Enum=generic;aws;azure;gcp
+	TargetProvider string `json:"targetProvider,omitempty"`
+
+	// RenderPrefix is the path below which the rendered artifacts and indexes of Targets
+	// are pushed. The default is solar. After a change, their clusters must be
+	// bootstrapped again.
+	// +optional
+	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$')",message="must be a lower-case repository path without a leading or trailing slash, such as platform/solar"
+	RenderPrefix string `json:"renderPrefix,omitempty"`
+
+	// Flavor is the format of webhook requests: generic, zot, distribution or harbor.
+	// +optional
+	// +kubebuilder:validation:Enum=generic;zot;distribution;harbor
 	Flavor string `json:"flavor,omitempty"`
 
 	// WebhookPath enables the registry's notifications at /webhook/<webhookPath>.

@@ -12,6 +12,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="has(self.pushSecretRef) == has(oldSelf.pushSecretRef) && (!has(self.pushSecretRef) || self.pushSecretRef == oldSelf.pushSecretRef)",message="RenderTask is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.plainHTTP) == has(oldSelf.plainHTTP) && (!has(self.plainHTTP) || self.plainHTTP == oldSelf.plainHTTP)",message="RenderTask is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.failedJobTTL) == has(oldSelf.failedJobTTL) && (!has(self.failedJobTTL) || self.failedJobTTL == oldSelf.failedJobTTL)",message="RenderTask is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.renderPrefix) == has(oldSelf.renderPrefix) && (!has(self.renderPrefix) || self.renderPrefix == oldSelf.renderPrefix)",message="RenderTask is immutable"
 type RenderTaskSpec struct {
 	// ComponentVersionRef is the version to render.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="RenderTask is immutable"
@@ -37,6 +38,10 @@ type RenderTaskSpec struct {
 	// BaseURL is the host[:port] of the destination registry.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="RenderTask is immutable"
 	BaseURL string `json:"baseURL"`
+
+	// RenderPrefix is that of the destination Registry, or empty for the default.
+	// +optional
+	RenderPrefix string `json:"renderPrefix,omitempty"`
 
 	// Repository is the destination repository.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="RenderTask is immutable"

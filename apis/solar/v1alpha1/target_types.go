@@ -44,6 +44,12 @@ type TargetStatus struct {
 	// +optional
 	Index *TargetIndex `json:"index,omitempty"`
 
+	// FormerIndexes are the indexes that remain where the Target published before its
+	// Registry's host or renderPrefix changed. They are no longer updated.
+	// +optional
+	// +listType=atomic
+	FormerIndexes []FormerIndex `json:"formerIndexes,omitempty"`
+
 	// BootstrapVersion is the number of indexes published.
 	// +optional
 	BootstrapVersion int64 `json:"bootstrapVersion,omitempty"`
@@ -178,6 +184,15 @@ type TargetIndex struct {
 	// +optional
 	// +listType=atomic
 	Releases []PublishedRelease `json:"releases,omitempty"`
+}
+
+// A FormerIndex is the last index that a Target published at another location.
+type FormerIndex struct {
+	// Reference is its OCI reference.
+	Reference string `json:"reference"`
+
+	// Digest is the digest of its manifest.
+	Digest string `json:"digest"`
 }
 
 // A PublishedNode is an installation in a published index.

@@ -85,7 +85,8 @@ func NewTask(r TaskRequest) (*v1alpha1.RenderTask, error) {
 			Input:               runtime.RawExtension{Raw: input},
 			InputHash:           hash,
 			BaseURL:             r.Registry.Spec.Hostname,
-			Repository:          render.Repository(Ref(target), r.Component),
+			RenderPrefix:        RenderPrefix(r.Registry),
+			Repository:          render.Repository(RenderPrefix(r.Registry), Ref(target), r.Component),
 			Tag:                 render.Tag(hash),
 			OwnerKind:           "Target",
 			OwnerName:           target.Name,
@@ -103,12 +104,25 @@ func Identity(task *v1alpha1.RenderTask) render.Identity {
 		ComponentVersion: Resolve(task.Spec.ComponentVersionRef, task.Namespace),
 		Instance:         task.Spec.Instance,
 		Host:             task.Spec.BaseURL,
+		Prefix:           task.Spec.RenderPrefix,
 	}
 }
 
 // Access returns the settings with which a cluster pulls from a registry.
 func Access(registry *v1alpha1.Registry) artifact.Access {
-	return artifact.Access{Insecure: registry.Spec.PlainHTTP, PullSecret: registry.Spec.TargetPullSecretName, CertSecret: registry.Spec.TargetCertSecretName}
+	access := artifact.Access{Insecure: registry.Spec.PlainHTTP, PullSecret: registry.Spec.TargetPullSecretName, CertSecret: registry.Spec.TargetCertSecretName}
+	if registry.Spec.TargetProvider != "generic" { // Stating the default must render nothing again.
+		access.Provider = registry.Spec.TargetProvider
+	}
+	return access
+}
+
+// RenderPrefix returns the path of a registry's rendered artifacts, or "" for the default.
+func RenderPrefix(registry *v1alpha1.Registry) string {
+	if registry.Spec.RenderPrefix == render.DefaultPrefix {
+		return ""
+	}
+	return registry.Spec.RenderPrefix
 }
 
 func (r TaskRequest) input() (render.Input, error) {
@@ -141,7 +155,7 @@ func (r TaskRequest) helm(chart v1alpha1.ResourceAccess, location Location) rend
 	helm := render.Helm{Access: artifact.Access{Insecure: chart.Insecure}}
 	if chart.Access == v1alpha1.AccessLocalBlob {
 		helm.Access = Access(r.Registry)
-		helm.Repository = r.Registry.Spec.Hostname + "/" + render.ChartRepository(Ref(r.Target), r.Component)
+		helm.Repository = r.Registry.Spec.Hostname + "/" + render.ChartRepository(RenderPrefix(r.Registry), Ref(r.Target), r.Component)
 	} else if location.Registry != nil {
 		helm.Access = Access(location.Registry)
 	}

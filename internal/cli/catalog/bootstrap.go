@@ -25,7 +25,7 @@ func bootstrapCommand(o *options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text := index.Bootstrap(objects.Ref(target), registry.Spec.Hostname, target.Spec.FluxNamespace, objects.Access(registry))
+			text := index.Bootstrap(objects.Ref(target), registry.Spec.Hostname, objects.RenderPrefix(registry), target.Spec.FluxNamespace, objects.Access(registry))
 			if o.output != outputJSON {
 				_, err = o.Stdout.Write(text)
 				return err

@@ -110,4 +110,8 @@ func TestCluster(t *testing.T) {
 
 	apply(manifest("Registry", "locked", fmt.Sprintf("hostname: %q, plainHTTP: true, solarSecretRef: {name: absent}", r.Config.Host)))
 	await(exitFindings, "lint namespace/"+ns, "L013 error Registry locked AuthenticationFailed")
+
+	apply(manifest("Registry", "cloud", fmt.Sprintf("hostname: %q, plainHTTP: true, renderPrefix: team/rendered, targetProvider: aws", r.Config.Host)) +
+		manifest("Target", "cloud", "renderRegistryRef: {name: cloud}"))
+	await(0, "target bootstrap cloud -o json", `"provider": "aws"`, "oci://"+r.Config.Host+"/team/rendered/"+ns+"/cloud/index")
 }

@@ -100,7 +100,7 @@ func measureGrowth(ctx context.Context, env *bench.Env) (seconds, traffic bench.
 func (f *fleet) pushBare(ctx context.Context, targets []v1alpha1.Target, tasks []v1alpha1.RenderTask) (float64, error) {
 	tags := map[string]string{} // By repository.
 	for i := range targets {
-		tags[index.Repository(objects.Ref(&targets[i]))], tags[tasks[i].Spec.Repository] = index.CurrentTag, tasks[i].Spec.Tag
+		tags[index.Repository("", objects.Ref(&targets[i]))], tags[tasks[i].Spec.Repository] = index.CurrentTag, tasks[i].Spec.Tag
 	}
 	var repositories []string
 	var copies []*artifact.Artifact

@@ -67,6 +67,28 @@ func TestNotificationIsRetried(t *testing.T) {
 	check.Equal(t, len(f.versions()), 2)
 }
 
+// The scan is anonymous, and the payloads have the shape of Harbor's default format.
+func TestPublicHarborProject(t *testing.T) {
+	f := newFixture(t, registrytest.Options{})
+	f.proxy.Model(registrytest.Model{Service: registrytest.Harbor, Project: "component-descriptors", Public: true})
+	f.push("app:v1")
+	f.object.Spec.Components = []string{domain + "app"}
+	f.object.Annotations = map[string]string{v1alpha1.AnnotationScanNow: "1"}
+	f.enableWebhook("harbor")
+	cv := f.version("app:v1")
+
+	notify := func(kind, tag string) {
+		check.Equal(t, f.post("", "Bearer "+token, `{"type":"`+kind+`","event_data":{"resources":[{"tag":"`+tag+`"}],`+
+			`"repository":{"namespace":"component-descriptors","repo_full_name":"component-descriptors/example.com/app"}}}`), 202)
+	}
+	f.push("app:v2")
+	notify("PUSH_ARTIFACT", "v2")
+	check.Equal(t, removed(f.version("app:v2")), false)
+	f.remote.Delete(t, "", domain+"app:v1")
+	notify("DELETE_ARTIFACT", "v1")
+	catalogapitest.WaitCondition(t, f.client, cv, "SourceAvailable", "False", "RemovedFromRegistry")
+}
+
 func TestReceiverResponses(t *testing.T) {
 	f := newFixture(t, registrytest.Options{})
 	secret := f.enableWebhook("distribution")

@@ -48,7 +48,7 @@ func newJob(task *v1alpha1.RenderTask) (*job, error) {
 		{"spec.targetRef.namespace", j.Target.Namespace, task.Namespace},
 		{"spec.inputHash", task.Spec.InputHash, hash},
 		{"spec.tag", task.Spec.Tag, render.Tag(hash)},
-		{"spec.repository", task.Spec.Repository, render.Repository(j.Target, j.input.Component)},
+		{"spec.repository", task.Spec.Repository, render.Repository(j.Prefix, j.Target, j.input.Component)},
 	} {
 		if field.got != field.want {
 			return nil, problem.New(render.Failed, "%s must be %q; delete this RenderTask and let a Release create it", field.name, field.want)
@@ -56,7 +56,7 @@ func newJob(task *v1alpha1.RenderTask) (*job, error) {
 	}
 	path := task.Spec.Repository
 	if j.input.CopiesChart() {
-		j.chartRepository = render.ChartRepository(j.Target, j.input.Component)
+		j.chartRepository = render.ChartRepository(j.Prefix, j.Target, j.input.Component)
 		path = j.chartRepository
 	}
 	if len(path) > maxRepositoryLength {
@@ -69,7 +69,7 @@ func newJob(task *v1alpha1.RenderTask) (*job, error) {
 }
 
 // destination returns the client of the Target's render registry. If the Target is gone
-// or has moved to another host, it uses the Registry to which the task was pushed.
+// or has moved to another host or prefix, it uses the Registry to which the task was pushed.
 func (e *external) destination(ctx context.Context, j *job) (*oci.Client, error) {
 	target, err := rollout.Find[v1alpha1.Target](ctx, e.cache, j.Target)
 	if err != nil {
@@ -79,7 +79,8 @@ func (e *external) destination(ctx context.Context, j *job) (*oci.Client, error)
 	if target != nil {
 		candidates = append(candidates, target.Spec.RenderRegistryRef)
 	}
-	if recorded := j.task.Status.RegistryRef; recorded != nil {
+	recorded := j.task.Status.RegistryRef
+	if recorded != nil {
 		candidates = append(candidates, *recorded)
 	}
 	for _, candidate := range candidates {
@@ -92,12 +93,15 @@ func (e *external) destination(ctx context.Context, j *job) (*oci.Client, error)
 		if err != nil {
 			return nil, err
 		}
-		if granted && registry != nil && registry.Spec.Hostname == j.Host {
+		// The spec is immutable, so the prefix was checked when the Registry was recorded.
+		checked := recorded != nil && ref == objects.Resolve(*recorded, j.Target.Namespace)
+		if granted && registry != nil && registry.Spec.Hostname == j.Host && (checked || objects.RenderPrefix(registry) == j.Prefix) {
 			j.task.Status.RegistryRef = &candidate
 			return e.options.Registries.Client(ctx, registry)
 		}
 	}
-	return nil, problem.New(notGranted, "spec.baseURL must be the host of a Registry that Target %s names in spec.renderRegistryRef and may use", j.Target)
+	return nil, problem.New(notGranted, "spec.baseURL must be the host of a Registry that Target %s names in spec.renderRegistryRef and may use, "+
+		"and spec.renderPrefix its prefix", j.Target)
 }
 
 // plannedTarget returns the Target if it deploys the task's ComponentVersion. Planning

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
@@ -86,16 +85,21 @@ func (e *external) addPublished(ctx context.Context, registry *oci.Client, j *jo
 		}
 		reported = *target.Status.Index
 	}
+	current, err := registry.Resolve(ctx, index.Repository(j.Prefix, j.Target), index.CurrentTag)
 	for _, node := range reported.Nodes {
-		used.digests[node.ArtifactDigest] = true
-		used.chart = used.chart || objects.Resolve(node.ComponentVersionRef, j.Target.Namespace) == j.ComponentVersion
+		// After a move, the index lists the same digests at another location. If the index
+		// is here too, that location may be this one under another host name.
+		if current == reported.Digest || node.ArtifactRepository == j.Host+"/"+j.task.Spec.Repository {
+			used.digests[node.ArtifactDigest] = true
+			used.chart = used.chart || objects.Resolve(node.ComponentVersionRef, j.Target.Namespace) == j.ComponentVersion
+		}
 	}
-	switch current, err := registry.Resolve(ctx, index.Repository(j.Target), index.CurrentTag); {
+	switch {
 	case err != nil || current == reported.Digest:
 		return ignoreNotFound(err)
-	case strings.HasPrefix(reported.Reference, j.Host+"/"):
+	case reported.Reference == index.Reference(j.Host, j.Prefix, j.Target):
 		return errIndexChanging
-	default: // The Target is gone, has lost its status or has moved to another registry.
+	default: // The Target is gone, has lost its status or has moved its index.
 		return errIndexRemains
 	}
 }

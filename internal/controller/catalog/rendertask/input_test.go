@@ -42,4 +42,14 @@ func TestChartInAnotherRegistry(t *testing.T) {
 	if moved.Name == task.Name {
 		t.Error("a task is immutable, so another render registry needs another name")
 	}
+
+	t.Log("A copied chart is pulled from below the prefix of the render registry, with its provider.")
+	request.Target.Name, request.Registry.Spec = "edge", v1alpha1.RegistrySpec{Hostname: "render", RenderPrefix: "team", TargetProvider: "gcp"}
+	request.Version.Spec.Resources["chart"] = v1alpha1.ResourceAccess{Access: v1alpha1.AccessLocalBlob}
+	task, err = objects.NewTask(request)
+	check.OK(t, err)
+	j, err = newJob(task)
+	check.OK(t, err)
+	check.Equal(t, j.input.Helm, render.Helm{Access: artifact.Access{Provider: "gcp"}, Repository: "render/team/clusters/edge/charts/app"})
+	check.Equal(t, j.chartRepository, "team/clusters/edge/charts/app")
 }

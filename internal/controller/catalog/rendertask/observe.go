@@ -50,11 +50,11 @@ func (e *external) resolve(ctx context.Context, task *v1alpha1.RenderTask) (stri
 		return "", err
 	}
 	if task.Status.ChartDigest != "" {
-		if _, err := registry.Resolve(ctx, j.chartRepository, task.Status.ChartDigest); err != nil {
+		if _, err := registry.ResolveForPush(ctx, j.chartRepository, task.Status.ChartDigest); err != nil {
 			return "", err
 		}
 	}
-	return registry.Resolve(ctx, task.Spec.Repository, task.Spec.Tag)
+	return registry.ResolveForPush(ctx, task.Spec.Repository, task.Spec.Tag)
 }
 
 // retryDelay returns how long a task with bad input still waits. It also reports the

@@ -192,6 +192,7 @@ func TestHandWrittenTasksGainNoAccess(t *testing.T) {
 		{"RenderFailed", "spec.tag must be", func(s *spec) { s.Tag = "current" }},
 		{"RenderFailed", "spec.inputHash must be", func(s *spec) { s.Input.Raw = []byte("{}") }},
 		{"RenderFailed", "spec.targetRef.namespace must be", func(s *spec) { s.TargetRef.Namespace = "other" }},
+		{"PushFailed", "spec.renderPrefix", func(s *spec) { s.RenderPrefix, s.Repository = "other", "other"+s.Repository[len("solar"):] }},
 		{"PushFailed", "spec.baseURL must be", func(s *spec) {
 			s.BaseURL, s.PlainHTTP, s.PushSecretRef = other.Config.Host, true, &v1alpha1.LocalObjectReference{Name: "main"}
 		}},

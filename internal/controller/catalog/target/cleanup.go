@@ -21,7 +21,7 @@ import (
 // applying the previous index.
 const taskRetention = 10 * time.Minute
 
-// deleteUnusedTasks deletes the RenderTasks that neither the plan nor the published
+// deleteUnusedTasks deletes the RenderTasks that neither the plan nor a published
 // index has used for taskRetention. A restart begins that period again.
 func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, nodes map[string]*rollout.Node) error {
 	tasks, err := e.tasks(ctx, t)
@@ -47,7 +47,7 @@ func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, no
 
 func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.RenderTask) bool {
 	type identity struct{ version, instance string }
-	names, digests := map[string]bool{}, map[string]bool{}
+	names, artifacts := map[string]bool{}, map[string]bool{}
 	undecided, published := map[identity]bool{}, map[string]bool{}
 	for _, n := range t.Status.Plan.Nodes {
 		switch state := nodes[n.ID]; {
@@ -59,17 +59,19 @@ func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.R
 		}
 	}
 	for _, n := range ptr.Deref(t.Status.Index, v1alpha1.TargetIndex{}).Nodes {
-		digests[n.ArtifactDigest], published[n.ComponentVersionRef.Name] = true, true
+		artifacts[n.ArtifactRepository+n.ArtifactDigest], published[n.ArtifactRepository+" "+n.ComponentVersionRef.Name] = true, true
 	}
 	return func(task *v1alpha1.RenderTask) bool {
-		version := task.Spec.ComponentVersionRef.Name
+		version, repository := task.Spec.ComponentVersionRef.Name, task.Spec.BaseURL+"/"+task.Spec.Repository
 		switch {
 		case names[task.Name] || undecided[identity{version, task.Spec.Instance}]:
 			return true
+		case slices.ContainsFunc(t.Status.FormerIndexes, func(f v1alpha1.FormerIndex) bool { return f.Reference == indexOf(task) }):
+			return true
 		case task.Status.Artifact == nil: // A restored task may own a published artifact.
-			return published[version]
+			return published[repository+" "+version]
 		default:
-			return digests[task.Status.Artifact.Digest]
+			return artifacts[repository+task.Status.Artifact.Digest]
 		}
 	}
 }

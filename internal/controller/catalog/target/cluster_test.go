@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,7 +27,7 @@ type manifest struct {
 	Resources []string
 	Data      struct{ Version string }
 	Spec      struct {
-		URL             string
+		URL, Provider   string
 		Ref             struct{ Digest string }
 		SourceRef       struct{ Name string }
 		TargetNamespace string
@@ -34,7 +35,9 @@ type manifest struct {
 	}
 }
 
-func (f *fixture) indexRepository() string { return "solar/" + f.namespace + "/edge/index" }
+func (f *fixture) indexRepository() string {
+	return cmp.Or(f.followed, "solar") + "/" + f.namespace + "/edge/index"
+}
 
 // record adds the registry's content to the history. It requires f.mu.
 func (f *fixture) record() {

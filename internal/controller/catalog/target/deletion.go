@@ -47,18 +47,32 @@ func (e *external) withdraw(ctx context.Context, t *v1alpha1.Target) error {
 	if err := e.resolveRegistry(ctx, t); err != nil {
 		return err
 	}
+	moved := e.trackMove(t)
+	former := e.deleteFormerIndexes(ctx, t)
+	if former != nil && e.now.Before(t.DeletionTimestamp.Add(e.WithdrawTimeout)) {
+		return former
+	}
+	for _, kept := range t.Status.FormerIndexes {
+		e.reportKept(t, kept.Reference, former)
+	}
+	t.Status.FormerIndexes = nil
 	// A Target that never reached its registry has nothing there to wait for.
-	if err := e.deleteIndexes(ctx); err != nil && t.Status.Index != nil {
+	if err := e.deleteIndexes(ctx); err != nil && t.Status.Index != nil && !moved {
 		permanent := e.registry == nil || errors.Is(err, oci.ErrDeleteRefused)
 		if !permanent && e.now.Before(t.DeletionTimestamp.Add(e.WithdrawTimeout)) {
 			return err
 		}
-		e.recorder.Event(t, xpevent.Warning("ArtifactKept", fmt.Errorf("%s stays in the registry: %w", t.Status.Index.Reference, err)))
+		e.reportKept(t, t.Status.Index.Reference, err)
 	}
 	// A RenderTask keeps its artifact for as long as the status lists it.
 	t.Status = v1alpha1.TargetStatus{Conditions: t.Status.Conditions}
+	reportMove(t)
 	reportUnpublished(t, v1alpha1.ReasonDeleting, "")
 	return e.statuses.UpdateIfChanged(ctx, t)
+}
+
+func (e *external) reportKept(t *v1alpha1.Target, reference string, cause error) {
+	e.recorder.Event(t, xpevent.Warning("ArtifactKept", fmt.Errorf("%s stays in the registry: %w", reference, cause)))
 }
 
 func (e *external) deleteIndexes(ctx context.Context) (err error) {
@@ -68,9 +82,13 @@ func (e *external) deleteIndexes(ctx context.Context) (err error) {
 	if e.client, err = e.Registries.Client(ctx, e.registry); err != nil {
 		return err
 	}
-	tags, err := e.client.Tags(ctx, e.repository)
+	return deleteTags(ctx, e.client, e.repository)
+}
+
+func deleteTags(ctx context.Context, registry *oci.Client, repository string) error {
+	tags, err := registry.Tags(ctx, repository)
 	for _, tag := range tags {
-		if err := e.deleteTag(ctx, tag, ""); err != nil {
+		if err := deleteTag(ctx, registry, repository, tag, ""); err != nil {
 			return err
 		}
 	}

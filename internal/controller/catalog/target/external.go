@@ -57,6 +57,7 @@ func (e *external) Observe(ctx context.Context, t *v1alpha1.Target) (managed.Ext
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
+	e.finishMove(ctx, t)
 	push := false
 	switch {
 	case !meta.IsStatusConditionTrue(t.Status.Conditions, v1alpha1.TypePlanned):

@@ -54,6 +54,8 @@ type fixture struct {
 	// history has each new result of readCluster since the last call of expect.
 	history []string
 	last    string
+	// followed is the render prefix of the index that the cluster follows.
+	followed string
 }
 
 // newFixture returns a fixture with a catalog, but without a Target.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
+	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
@@ -29,6 +31,9 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 	if granted {
 		e.registry, err = rollout.Find[v1alpha1.Registry](ctx, e.cached, ref)
 	}
+	if e.registry != nil {
+		e.repository = index.Repository(objects.RenderPrefix(e.registry), objects.Ref(t))
+	}
 	if err != nil || e.registry != nil {
 		return err
 	}
@@ -43,8 +48,14 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 
 // registryFailed reports a failed request and returns its error.
 func (e *external) registryFailed(t *v1alpha1.Target, err error) error {
-	condition := registryResolved
-	if problem.ReasonOf(err) == problem.AuthenticationFailed && e.registry.Spec.SolarSecretRef == nil {
+	condition, denied := registryResolved, problem.ReasonOf(err) == problem.AuthenticationFailed
+	switch {
+	case errors.Is(err, oci.ErrTagImmutable):
+		err = fmt.Errorf("%w, because every new index overwrites it", err)
+	case denied && e.client != nil: // Otherwise the Secret is at fault.
+		err = fmt.Errorf("%w; to publish below another project or organization, set spec.renderPrefix of Registry %s", err, objects.Ref(e.registry))
+	}
+	if denied && e.registry.Spec.SolarSecretRef == nil {
 		condition = v1alpha1.False(v1alpha1.TypeRegistryResolved, v1alpha1.ReasonMissingSolarSecretRef,
 			fmt.Sprintf("the registry requires credentials; set spec.solarSecretRef of Registry %s", objects.Ref(e.registry)))
 	}
@@ -73,7 +84,11 @@ func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error
 	if rollout.PublishedPlan(t).Validate() != nil {
 		t.Status.Index = nil
 	}
-	digest, err := e.client.Resolve(ctx, e.repository, index.CurrentTag)
+	resolve := e.client.Resolve
+	if mayPush(t) {
+		resolve = e.client.ResolveForPush
+	}
+	digest, err := resolve(ctx, e.repository, index.CurrentTag)
 	if err != nil {
 		return ignoreNotFound(err)
 	}
@@ -89,6 +104,9 @@ func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error
 			e.intact = false // The tag was overwritten.
 			return nil
 		case !e.intact:
+			if err := e.tagVersion(ctx, t, digest, record.Sequence); err != nil {
+				return err
+			}
 			e.restore(t, digest, record)
 		}
 		e.memo.remember(digest, record)
@@ -135,9 +153,13 @@ func (e *external) readRecord(ctx context.Context, t *v1alpha1.Target, digest st
 // setIndex records the index that the registry has.
 func (e *external) setIndex(t *v1alpha1.Target, digest string, record plan.Record) {
 	stored := cmp.Or(t.Status.Index, &v1alpha1.TargetIndex{})
+	if e.trackMove(t) {
+		e.recorder.Event(t, xpevent.Warning("IndexMoved", fmt.Errorf("the index moved from %s to %s; bootstrap the cluster again", stored.Reference, e.reference())))
+	}
 	stored.Reference, stored.Digest, stored.PushedAt = e.reference(), digest, &metav1.Time{Time: record.PushedAt}
 	rollout.SetPublished(stored, record.Plan)
 	t.Status.Index, t.Status.BootstrapVersion, e.intact = stored, record.Sequence, true
+	reportMove(t)
 }
 
 func (m *memo) remember(digest string, record plan.Record) {

@@ -15,12 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/release"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
-	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 )
 
@@ -66,5 +64,5 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 func (c *controller) Connect(_ context.Context, t *v1alpha1.Target) (managed.TypedExternalClient[*v1alpha1.Target], error) {
 	stored, _ := c.memos.LoadOrStore(t.UID, &memo{})
 	m, _ := stored.(*memo)
-	return &external{controller: c, memo: m, now: c.Clock.Now(), repository: index.Repository(objects.Ref(t))}, nil
+	return &external{controller: c, memo: m, now: c.Clock.Now()}, nil
 }

@@ -25,6 +25,8 @@ type Access struct {
 	Insecure   bool   `json:"insecure,omitempty"` // Plain HTTP.
 	PullSecret string `json:"pullSecret,omitempty"`
 	CertSecret string `json:"certSecret,omitempty"`
+	// Provider is the cloud whose identity Flux uses, or empty.
+	Provider string `json:"provider,omitempty"`
 }
 
 // Source returns a Flux OCIRepository. It adds the access settings to spec.
@@ -37,6 +39,9 @@ func (a Access) Source(metadata, spec Object) Object {
 	}
 	if a.CertSecret != "" {
 		spec["certSecretRef"] = Object{"name": a.CertSecret}
+	}
+	if a.Provider != "" {
+		spec["provider"] = a.Provider
 	}
 	return Object{"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "OCIRepository", "metadata": metadata, "spec": spec}
 }

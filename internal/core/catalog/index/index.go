@@ -56,7 +56,14 @@ type Node struct {
 }
 
 // Repository returns the path of a Target's index in its registry.
-func Repository(target catalog.Ref) string { return render.Repository(target, "index") }
+func Repository(prefix string, target catalog.Ref) string {
+	return render.Repository(prefix, target, "index")
+}
+
+// Reference returns the host, path and tag of a Target's index.
+func Reference(host, prefix string, target catalog.Ref) string {
+	return host + "/" + Repository(prefix, target) + ":" + CurrentTag
+}
 
 // Build returns the artifact, which does not depend on the order of the nodes. It
 // fails on duplicate nodes, missing dependencies, cycles and invalid namespaces.

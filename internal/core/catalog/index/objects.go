@@ -105,9 +105,9 @@ func BootstrapName(target catalog.Ref) string { return artifact.Name("solar/" + 
 // Bootstrap returns, as YAML, the OCIRepository and the Kustomization that make a
 // cluster follow a Target's index in the registry at host. The Kustomization does not
 // wait for health, so that one unhealthy component does not delay the next index.
-func Bootstrap(target catalog.Ref, host, fluxNamespace string, access artifact.Access) []byte {
+func Bootstrap(target catalog.Ref, host, prefix, fluxNamespace string, access artifact.Access) []byte {
 	name := BootstrapName(target)
 	metadata := object{"name": name, "namespace": cmp.Or(fluxNamespace, defaultFluxNamespace)}
-	source := object{"interval": "1m", "url": "oci://" + host + "/" + Repository(target), "ref": object{"tag": CurrentTag}}
+	source := object{"interval": "1m", "url": "oci://" + host + "/" + Repository(prefix, target), "ref": object{"tag": CurrentTag}}
 	return artifact.YAML(access.Source(metadata, source), fluxKustomization(metadata, name, object{}))
 }

@@ -21,6 +21,7 @@ const (
 	Generic      Flavor = "generic"
 	Zot          Flavor = "zot"
 	Distribution Flavor = "distribution"
+	Harbor       Flavor = "harbor"
 )
 
 const (
@@ -59,8 +60,10 @@ func Parse(flavor Flavor, ceType string, body io.Reader) ([]Event, error) {
 		return parseZot(ceType, data)
 	case Distribution:
 		return parseDistribution(data)
+	case Harbor:
+		return parseHarbor(data)
 	}
-	return nil, fmt.Errorf("unknown flavor %q: use generic, zot or distribution", flavor)
+	return nil, fmt.Errorf("unknown flavor %q: use generic, zot, distribution or harbor", flavor)
 }
 
 func parseGeneric(data []byte) ([]Event, error) {
@@ -139,6 +142,46 @@ func parseDistribution(data []byte) ([]Event, error) {
 		if e.Target != nil && (e.Action == "delete" || e.Action == "push" && e.Target.Tag != "") {
 			events = append(events, relevant(e.Target.Repository, e.Target.Tag, e.Action == "delete")...)
 		}
+	}
+	return events, nil
+}
+
+// parseHarbor reads both payload formats of Harbor, Default and CloudEvents.
+func parseHarbor(data []byte) ([]Event, error) {
+	type details struct {
+		Resources []struct {
+			Tag string `json:"tag"` // The digest, if the artifact has no tag.
+		} `json:"resources"`
+		Repository struct {
+			Path string `json:"repo_full_name"`
+		} `json:"repository"`
+	}
+	var payload struct {
+		Type       string   `json:"type"`
+		Default    *details `json:"event_data"`
+		CloudEvent *details `json:"data"`
+	}
+	if err := json.Unmarshal(data, &payload); err != nil {
+		return nil, err
+	}
+	pushed := payload.Type == "PUSH_ARTIFACT" || payload.Type == "harbor.artifact.pushed"
+	deleted := payload.Type == "DELETE_ARTIFACT" || payload.Type == "harbor.artifact.deleted"
+	event := cmp.Or(payload.Default, payload.CloudEvent, &details{})
+	switch {
+	case payload.Type == "":
+		return nil, errors.New("type is required")
+	case !pushed && !deleted:
+		return nil, nil
+	case event.Repository.Path == "":
+		return nil, errors.New("repository.repo_full_name is required in event_data or data")
+	case len(event.Resources) > maxEvents:
+		return nil, fmt.Errorf("%w: the limit is %d events", ErrTooLarge, maxEvents)
+	case deleted: // Harbor names only the first of the artifact's tags.
+		return relevant(event.Repository.Path, "", true), nil
+	}
+	var events []Event
+	for _, resource := range event.Resources {
+		events = append(events, relevant(event.Repository.Path, resource.Tag, false)...)
 	}
 	return events, nil
 }

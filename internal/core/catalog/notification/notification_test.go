@@ -32,6 +32,13 @@ func TestParse(t *testing.T) {
 		{Zot, "", `{"type":"zotregistry.image.deleted","data":{"name":REPO,"reference":"sha256:a"}}`, event("", true)},
 		{Distribution, "", `{"events":[{"action":"pull","target":{"repository":REPO,"tag":"v1"}},{"action":"push","target":{"repository":REPO}}]}`, nil},
 		{Distribution, "", `{"events":[{"action":"push","target":{"repository":REPO,"tag":"latest"}},{"action":"delete","target":{"repository":REPO}}]}`, event("", true)},
+		{Harbor, "", `{"type":"PUSH_ARTIFACT","occur_at":1,"event_data":{"resources":[{"digest":"sha256:a","tag":"v1"}],"repository":{"name":"b","repo_full_name":REPO}}}`, event("v1", false)},
+		{Harbor, "", `{"type":"PUSH_ARTIFACT","event_data":{"resources":[{"tag":"sha256:a"}],"repository":{"repo_full_name":REPO}}}`, nil},
+		{Harbor, "", `{"type":"PULL_ARTIFACT","event_data":{"resources":[{"tag":"v1"}],"repository":{"repo_full_name":REPO}}}`, nil},
+		{Harbor, "", `{"type":"DELETE_ARTIFACT","event_data":{"resources":[{"tag":"latest"}],"repository":{"repo_full_name":REPO}}}`, event("", true)},
+		{Harbor, "", `{"type":"REPLICATION","event_data":{"replication":{"job_status":"Success"}}}`, nil},
+		{Harbor, "", `{"specversion":"1.0","type":"harbor.artifact.pushed","data":{"resources":[{"tag":"v1"}],"repository":{"repo_full_name":REPO}}}`, event("v1", false)},
+		{Harbor, "", `{"specversion":"1.0","type":"harbor.artifact.deleted","data":{"resources":[{"tag":"v1"}],"repository":{"repo_full_name":REPO}}}`, event("", true)},
 	} {
 		t.Run(tc.body, func(t *testing.T) {
 			got, err := Parse(tc.flavor, tc.ceType, strings.NewReader(strings.ReplaceAll(tc.body, "REPO", `"a/b/component-descriptors/example.com/app"`)))
@@ -42,7 +49,7 @@ func TestParse(t *testing.T) {
 }
 
 func TestMalformed(t *testing.T) {
-	for _, flavor := range []Flavor{Generic, Zot, Distribution, "other"} {
+	for _, flavor := range []Flavor{Generic, Zot, Distribution, Harbor, "other"} {
 		for _, body := range []string{"", "{", "{}", "[]", "null"} {
 			if _, err := Parse(flavor, "", strings.NewReader(body)); err == nil || errors.Is(err, ErrTooLarge) {
 				t.Errorf("%s %q: got %v", flavor, body, err)

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -69,14 +70,17 @@ func (in Input) Canonical() (data []byte, hash string, err error) {
 // Tag returns the tag of the artifact that is rendered from the input with a hash.
 func Tag(hash string) string { return fmt.Sprintf("%.32s", strings.TrimPrefix(hash, "sha256:")) }
 
+// DefaultPrefix is the path that an empty prefix stands for.
+const DefaultPrefix = "solar"
+
 // Repository returns the path to which a component is rendered for a Target.
-func Repository(target catalog.Ref, component string) string {
-	return "solar/" + target.String() + "/" + component
+func Repository(prefix string, target catalog.Ref, component string) string {
+	return cmp.Or(prefix, DefaultPrefix) + "/" + target.String() + "/" + component
 }
 
 // ChartRepository returns the path to which a component's local chart is copied.
-func ChartRepository(target catalog.Ref, component string) string {
-	return Repository(target, "charts/"+component)
+func ChartRepository(prefix string, target catalog.Ref, component string) string {
+	return Repository(prefix, target, "charts/"+component)
 }
 
 // Identity distinguishes RenderTasks with equal input.
@@ -84,14 +88,14 @@ type Identity struct {
 	Target, ComponentVersion catalog.Ref
 	// Instance is the namespace/name of a Release, or empty for a dependency.
 	Instance string
-	// Host is the registry to push to.
-	Host string
+	// Host is the registry to push to, and Prefix the path in it, or empty for the default.
+	Host, Prefix string
 }
 
 // TaskName returns the name of the RenderTask for an input and its hash, in at most 63
 // characters. Concurrent creators get the same name, so only one of them succeeds.
 func (id Identity) TaskName(in Input, hash string) string {
-	identity := artifact.Hash(id.Target.String(), id.ComponentVersion.String(), id.Instance, id.Host)
+	identity := artifact.Hash(id.Target.String(), id.ComponentVersion.String(), id.Instance, path.Join(id.Host, id.Prefix))
 	name := fmt.Sprintf("%s-%s-%.8s-%s", artifact.Slug(path.Base(in.Component), 28), artifact.Slug(in.Version, 16), identity, artifact.ShortDigest(hash))
 	return strings.TrimLeft(name, "-")
 }
