@@ -14,15 +14,16 @@ import (
 )
 
 // archive returns the files below dir as a tar archive without times and owners. Their
-// names start with prefix. exclude has patterns as in .helmignore.
-func archive(dir, prefix string, exclude []string) ([]byte, error) {
+// names start with prefix. include and exclude have patterns as in .helmignore; an empty
+// include selects all files.
+func archive(dir, prefix string, include, exclude []string) ([]byte, error) {
 	var out bytes.Buffer
 	w, exclude := tar.NewWriter(&out), append([]string{".git"}, exclude...)
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, file fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
 		}
-		switch skip, err := excluded(exclude, name, file.IsDir()); {
+		switch skip, err := skipped(include, exclude, name, file.IsDir()); {
 		case skip && file.IsDir():
 			return fs.SkipDir
 		case err != nil || skip || file.IsDir():
@@ -52,9 +53,23 @@ func archive(dir, prefix string, exclude []string) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// excluded matches a pattern with a slash against the whole name, and others against its
+// skipped reports whether a name is excluded, or is a file that is not included by its own
+// name or that of a directory above it.
+func skipped(include, exclude []string, name string, isDir bool) (bool, error) {
+	if skip, err := matchesAny(exclude, name, isDir); skip || err != nil || isDir || len(include) == 0 {
+		return skip, err
+	}
+	for at := name; at != "."; at = path.Dir(at) {
+		if included, err := matchesAny(include, at, at != name); included || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// matchesAny matches a pattern with a slash against the whole name, and others against its
 // last element. A trailing slash matches only directories.
-func excluded(patterns []string, name string, isDir bool) (bool, error) {
+func matchesAny(patterns []string, name string, isDir bool) (bool, error) {
 	for _, pattern := range patterns {
 		glob, onlyDirs := strings.CutSuffix(pattern, "/")
 		subject := name
@@ -63,7 +78,7 @@ func excluded(patterns []string, name string, isDir bool) (bool, error) {
 		}
 		matches, err := path.Match(strings.TrimPrefix(path.Clean(glob), "/"), subject)
 		if err != nil || strings.HasPrefix(glob, "!") || strings.Contains(glob, "**") {
-			return false, fmt.Errorf("the exclusion %q is not supported: use a shell pattern without ! and **", pattern)
+			return false, fmt.Errorf("the pattern %q is not supported: use a shell pattern without ! and **", pattern)
 		}
 		if matches && (isDir || !onlyDirs) {
 			return true, nil

@@ -42,7 +42,7 @@ func readChart(path string) ([]byte, error) {
 			exclude = append(exclude, line)
 		}
 	}
-	data, err := archive(path, name, exclude)
+	data, err := archive(path, name, nil, exclude)
 	if err != nil {
 		return nil, err
 	}

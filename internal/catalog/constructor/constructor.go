@@ -120,7 +120,12 @@ func buildElements(field string, elements []element, version, dir string) (blobs
 			}
 			digest := blob.Describe().Digest
 			e.Access = ocm.Access{"type": "localBlob", "localReference": digest.String(), "mediaType": blob.MediaType}
-			e.Digest = map[string]string{"hashAlgorithm": "SHA-256", "normalisationAlgorithm": "genericBlobDigest/v1", "value": digest.Encoded()}
+			if e.Input.Repository != "" {
+				e.Access["referenceName"] = e.Input.Repository
+			}
+			if !e.Inline.SkipDigestGeneration && !e.Options.SkipDigestGeneration {
+				e.Digest = map[string]string{"hashAlgorithm": "SHA-256", "normalisationAlgorithm": "genericBlobDigest/v1", "value": digest.Encoded()}
+			}
 			blobs, relation = append(blobs, blob), "local"
 		}
 		e.Version, e.Relation = cmp.Or(e.Version, version), cmp.Or(e.Relation, relation)

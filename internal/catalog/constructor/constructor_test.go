@@ -83,6 +83,41 @@ func TestChartHonorsHelmignore(t *testing.T) {
 	}
 }
 
+func TestDirectoryOptions(t *testing.T) {
+	dir := files(t)
+	for options, want := range map[string]string{
+		"preserveDir: true, reproducible: true":            "files/tls.key files/top.txt",
+		"preserveDir: true, excludeFiles: ['files/*.key']": "files/top.txt",
+		"includeFiles: ['*.txt']":                          "top.txt",
+		"includeFiles: ['t*'], excludeFiles: [top.txt]":    "tls.key",
+	} {
+		artifacts, err := Build([]byte(app+"resources: [{name: doc, type: blob, input: {type: dir, path: chart/files, "+options+"}}]"), dir, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var names []string
+		r := tar.NewReader(bytes.NewReader(artifacts[0].Blobs[2].Data))
+		for header, err := r.Next(); err == nil; header, err = r.Next() {
+			names = append(names, header.Name)
+		}
+		if got := strings.Join(names, " "); got != want {
+			t.Errorf("%s: got %q, want %q", options, got, want)
+		}
+	}
+}
+
+func TestRepositoryHintAndSkippedDigest(t *testing.T) {
+	for _, skip := range []string{"skipDigestGeneration: true", "options: {skipDigestGeneration: true}"} {
+		artifacts, err := Build([]byte(app+"resources: [{name: chart, type: helmChart, "+skip+", input: {type: helm, path: chart, repository: charts/app}}]"), files(t), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := string(artifacts[0].Blobs[1].Data); !strings.Contains(got, `"referenceName":"charts/app"`) || strings.Contains(strings.ToLower(got), "digest") {
+			t.Errorf("%s: got %s", skip, got)
+		}
+	}
+}
+
 func TestInvalidFiles(t *testing.T) {
 	dir := files(t)
 	resource := func(fields string) string { return app + "resources: [{name: doc, type: blob, " + fields + "}]" }
@@ -101,6 +136,8 @@ func TestInvalidFiles(t *testing.T) {
 		resource("input: {type: dir, path: linked}"): "a.yaml is a link",
 		resource("input: {type: dir, path: chart, excludeFiles: ['*']}"):  "has no files",
 		resource("input: {type: dir, path: chart, excludeFiles: ['!a']}"): "is not supported",
+		resource("input: {type: helm, path: chart, preserveDir: true}"):   "only to type dir",
+		resource("input: {type: dir, path: chart, repository: a}"):        "only to type helm",
 		resource("input: {type: helm, path: umbrella}"):                   "helm dependency build",
 		resource("input: {type: helm, path: chart/Chart.yaml}"):           "chart directory or a .tgz",
 	} {

@@ -43,6 +43,14 @@ type element struct {
 	SourceRefs    *value            `json:"srcRefs,omitempty"       yaml:"srcRefs"`
 	Type          string            `json:"type"                    yaml:"type"`
 	Version       string            `json:"version"                 yaml:"version"`
+
+	// OCM has read these options both inline and under their own key.
+	Inline  elementOptions `json:"-" yaml:",inline"`
+	Options elementOptions `json:"-" yaml:"options"`
+}
+
+type elementOptions struct {
+	SkipDigestGeneration bool `yaml:"skipDigestGeneration"`
 }
 
 type reference struct {

@@ -26,6 +26,13 @@ type input struct {
 	MediaType    string   `yaml:"mediaType"`
 	Compress     bool     `yaml:"compress"`
 	ExcludeFiles []string `yaml:"excludeFiles"`
+	IncludeFiles []string `yaml:"includeFiles"`
+	// PreserveDir puts the files below the name of their directory.
+	PreserveDir bool `yaml:"preserveDir"`
+	// Reproducible has no effect, because every archive is.
+	Reproducible bool `yaml:"reproducible"`
+	// Repository suggests to transfer tools where to publish a chart.
+	Repository string `yaml:"repository"`
 }
 
 func (in *input) read(dir, resourceType string) (blob ocm.Blob, err error) {
@@ -43,7 +50,7 @@ func (in *input) read(dir, resourceType string) (blob ocm.Blob, err error) {
 		blob.Data, err = readChart(path)
 	case "dir":
 		blob.MediaType = "application/x-tar"
-		blob.Data, err = archive(path, "", in.ExcludeFiles)
+		blob.Data, err = in.readDir(path)
 	case "file":
 		blob.Data, err = readFile(path)
 		if ocm.BaseType(resourceType) == "helmChart" {
@@ -63,6 +70,28 @@ func (in *input) read(dir, resourceType string) (blob ocm.Blob, err error) {
 	return blob, err
 }
 
+func (in *input) readDir(dir string) ([]byte, error) {
+	if !in.PreserveDir {
+		return archive(dir, "", in.IncludeFiles, in.ExcludeFiles)
+	}
+	absolute, err := filepath.Abs(dir) // The path may be ".".
+	if err != nil {
+		return nil, err
+	}
+	// OCM matches patterns against the names in the archive, which start with the prefix.
+	prefix := filepath.Base(absolute)
+	relative := func(patterns []string) []string {
+		all := slices.Clone(patterns)
+		for _, pattern := range patterns {
+			if rest, ok := strings.CutPrefix(pattern, prefix+"/"); ok {
+				all = append(all, "/"+rest)
+			}
+		}
+		return all
+	}
+	return archive(dir, prefix, relative(in.IncludeFiles), relative(in.ExcludeFiles))
+}
+
 func (in *input) validate(kind string) error {
 	switch {
 	case !slices.Contains([]string{"file", "dir", "helm", "utf8"}, kind):
@@ -71,8 +100,10 @@ func (in *input) validate(kind string) error {
 		return errors.New("type utf8 needs text and no path")
 	case kind != "utf8" && (in.Path == "" || in.Text != ""):
 		return fmt.Errorf("type %s needs a path and no text", kind)
-	case kind != "dir" && in.ExcludeFiles != nil:
-		return errors.New("excludeFiles applies only to type dir; a chart uses .helmignore")
+	case kind != "dir" && (in.ExcludeFiles != nil || in.IncludeFiles != nil || in.PreserveDir):
+		return errors.New("excludeFiles, includeFiles and preserveDir apply only to type dir; a chart uses .helmignore")
+	case kind != "helm" && in.Repository != "":
+		return errors.New("repository applies only to type helm")
 	}
 	return nil
 }
