@@ -2,9 +2,14 @@ package installation
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
+	"os"
 	"path/filepath"
+	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/control"
 	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/product"
 	"github.com/provider-finops/provider-finops/cluster/registry"
@@ -31,6 +36,7 @@ type Catalog struct {
 
 	options    CatalogOptions
 	controller *product.Catalog
+	control    *control.Server // Set by Publish.
 }
 
 // StartCatalog starts a dedicated control plane and runs the catalog in it, without
@@ -97,13 +103,40 @@ func (c *Catalog) Environment() []string {
 	if c.Testbed.Node == nil { // A pod does not run the receiver.
 		env = append(env, "DISCOVERY_WEBHOOK="+c.controller.ReceiverURL())
 	}
+	if c.control != nil {
+		env = append(env, control.Variable+"="+c.control.URL)
+	}
 	return env
 }
 
-// Publish writes the shell script that "harness attach" prints. CatalogOptions.Dir
-// must come from statedir.CreateDir.
+// Publish serves "harness controller", and writes the shell script that "harness attach"
+// prints. CatalogOptions.Dir must come from statedir.CreateDir.
 func (c *Catalog) Publish() error {
-	return statedir.Publish(c.options.Dir, c.Environment(), []string{filepath.Dir(c.options.Binary), c.Testbed.Tools.Dir})
+	harness, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("cannot find the harness executable: %w", err)
+	}
+	if c.control, err = control.Serve(catalogOnly{c.controller}); err != nil {
+		return err
+	}
+	return statedir.Publish(c.options.Dir, c.Environment(), []string{filepath.Dir(c.options.Binary), c.Testbed.Tools.Dir, filepath.Dir(harness)})
+}
+
+var errNoBilling = errors.New("this cluster runs only the catalog, which has no simulated time and no CostJobs")
+
+// catalogOnly is the control.Product of a cluster without billing.
+type catalogOnly struct{ *product.Catalog }
+
+func (catalogOnly) Now() time.Time { return time.Now() }
+
+func (catalogOnly) MoveTo(context.Context, time.Time) error { return errNoBilling }
+
+func (catalogOnly) RunCostJob(context.Context, string, string, time.Time) (product.Usage, error) {
+	return product.Usage{}, errNoBilling
+}
+
+func (catalogOnly) NextHour(context.Context) (time.Time, []string, error) {
+	return time.Time{}, nil, errNoBilling
 }
 
 // Wait returns nil when ctx is cancelled, or an error when a component exits.
@@ -128,6 +161,9 @@ func (c *Catalog) Stop() {
 }
 
 func (c *Catalog) stopProcesses() {
+	if c.control != nil {
+		c.control.Stop()
+	}
 	c.controller.Stop()
 	c.Registry.Stop()
 }

@@ -31,6 +31,8 @@ type Catalog struct {
 	mu       sync.Mutex // Held while the process is stopped and started.
 	logs     string
 	receiver string // Address for registry notifications.
+
+	flags, variables []string // Set by Configure.
 }
 
 // NewCatalog returns a Catalog that uses the ServiceAccount of the plain manifests
@@ -54,9 +56,21 @@ func (c *Catalog) Start(ctx context.Context) error {
 	}
 	return c.launch(ctx, process.Spec{
 		Name: "catalog", Path: c.Binary, LogDir: c.logs,
-		Args: slices.Concat([]string{"--mode=catalog", "--discovery-webhook-address=" + c.receiver}, catalogTestFlags, c.Flags),
-		Env:  append(cleanEnvironment(), c.Webhooks.variable(), "KUBECONFIG="+kubeconfig, "POD_NAMESPACE="+c.Namespace),
+		Args: slices.Concat([]string{"--mode=catalog", "--discovery-webhook-address=" + c.receiver}, catalogTestFlags, c.Flags, c.flags),
+		Env:  slices.Concat(cleanEnvironment(), []string{c.Webhooks.variable(), "KUBECONFIG=" + kubeconfig, "POD_NAMESPACE=" + c.Namespace}, c.variables),
 	}, c.Webhooks)
+}
+
+// Configure restarts the process with further settings, as Product.Configure does.
+func (c *Catalog) Configure(ctx context.Context, settings []string) error {
+	flags, variables, err := splitSettings(settings)
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	c.flags, c.variables = flags, variables
+	c.mu.Unlock()
+	return c.Start(ctx)
 }
 
 // Stop stops the process, if it runs.

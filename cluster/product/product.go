@@ -136,18 +136,26 @@ func (p *Product) start(ctx context.Context) error {
 // Configure restarts the controller with --flag=value and NAME=value settings.
 // They replace those of earlier calls and persist across MoveTo.
 func (p *Product) Configure(ctx context.Context, settings []string) error {
-	p.flags, p.variables = nil, nil
+	flags, variables, err := splitSettings(settings)
+	if err != nil {
+		return err
+	}
+	p.flags, p.variables = flags, variables
+	return p.MoveTo(ctx, p.Now())
+}
+
+func splitSettings(settings []string) (flags, variables []string, _ error) {
 	for _, s := range settings {
 		switch {
 		case strings.HasPrefix(s, "--"):
-			p.flags = append(p.flags, s)
+			flags = append(flags, s)
 		case strings.Contains(s, "="):
-			p.variables = append(p.variables, s)
+			variables = append(variables, s)
 		default:
-			return fmt.Errorf("invalid setting %q: want --flag=value or NAME=value", s)
+			return nil, nil, fmt.Errorf("invalid setting %q: want --flag=value or NAME=value", s)
 		}
 	}
-	return p.MoveTo(ctx, p.Now())
+	return flags, variables, nil
 }
 
 // Failed receives an error if the controller exits unexpectedly after becoming ready.

@@ -22,7 +22,8 @@ var upCommand = command{
 Jobs and pods are created, but pods never run.
 
 With --catalog, the control plane is always a new one, REGISTRY is the address of an
-empty OCI registry, and "harness attach" also puts solarctl on PATH.
+empty OCI registry, "harness attach" also puts solarctl on PATH, and "harness controller"
+restarts the catalog.
 
 ` + lifetimeText + `
 On exit, all components are stopped and their data removed.`,
