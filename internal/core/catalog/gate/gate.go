@@ -100,7 +100,7 @@ func Unresolved(cause Finding, blocking []Blocker) Verdict {
 	default:
 		v.Reason, v.Message = NotResolved, fmt.Sprintf("%s: %s", cause.Reason, cause.Message)
 	}
-	if cause.Reason == "LockedVersionRemoved" || cause.Reason == DowngradeRequired {
+	if strings.Contains(cause.Message, "/allow-downgrade=") {
 		v.Message += "; that annotation goes on each ComponentVersion with this reason, not on the Release"
 	}
 	return v.with(blocking)

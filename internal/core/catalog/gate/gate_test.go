@@ -10,7 +10,10 @@ import (
 )
 
 func TestReasonsBeforeRendering(t *testing.T) {
-	const where = "; that annotation goes on each ComponentVersion with this reason, not on the Release"
+	const approve = "approve with solar.opendefense.cloud/allow-downgrade=c@1"
+	if got := Unresolved(Finding{"LockedVersionRemoved", approve}, nil).Message; got != approve+"; that annotation goes on each ComponentVersion with this reason, not on the Release" {
+		t.Errorf("got %q", got)
+	}
 	unresolved := func(b Blocker) Verdict { return Unresolved(b.Finding, []Blocker{b}) }
 	for _, c := range []struct {
 		step              func(Blocker) Verdict
@@ -19,12 +22,12 @@ func TestReasonsBeforeRendering(t *testing.T) {
 	}{
 		{unresolved, "MissingDependency", MissingDependency, "", "why"},
 		{unresolved, "NoMatchingVersion", MissingDependency, "", "why"},
-		{unresolved, "LockedVersionRemoved", MissingDependency, "", "why" + where},
+		{unresolved, "LockedVersionRemoved", MissingDependency, "", "why"},
 		{unresolved, "DependencyConflict", DependencyConflict, "NoCommonVersion", "why"},
 		{unresolved, "CyclicDependency", CyclicDependency, "", "why"},
 		{unresolved, "NotGranted", NotGranted, "", "why"},
 		{unresolved, "Settling", NotResolved, "", "Settling: why"},
-		{unresolved, "DowngradeRequired", NotResolved, "", "DowngradeRequired: why" + where},
+		{unresolved, "DowngradeRequired", NotResolved, "", "DowngradeRequired: why"},
 		{Rejected, "ClusterWideConflict", DependencyConflict, "ClusterWideConflict", "why"},
 		{Rejected, "NamespaceConflict", DependencyConflict, "NamespaceConflict", "why"},
 		{Rejected, "DowngradeRequired", DowngradeRequired, "", "why"},

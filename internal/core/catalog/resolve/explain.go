@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/version"
 )
 
 const listedVersions = 5
@@ -13,6 +14,26 @@ const listedVersions = 5
 // explain turns the cause of a failed search into a condition reason and message. An
 // edge is the requirement of one version on another component.
 func (r *resolver) explain(end *deadEnd) Verdict {
+	v := r.describe(end)
+	if v.Reason != MissingDependency && v.Reason != NoMatchingVersion {
+		return v
+	}
+	component := end.edges[0].Component
+	locked := r.locked[component]
+	if locked == nil || r.available(component, locked.Version) {
+		return v
+	}
+	if item := r.catalog.Get(locked.Ref); item != nil && item.Problem() == "" {
+		return v // It exists, but another namespace takes precedence.
+	}
+	if parsed, err := version.Parse(locked.Version); err != nil || !matchesAll(&snapshot.Item{Version: parsed}, end.edges) {
+		return v // Restoring it would not help.
+	}
+	return verdictf(LockedVersionRemoved, "locked %s %s is no longer available. Deliver it or a newer match: %s", component, locked.Version, v.Message)
+}
+
+// describe is explain without regard to the previous lock.
+func (r *resolver) describe(end *deadEnd) Verdict {
 	if end.cycle != nil {
 		return cycleVerdict(end.cycle)
 	}

@@ -80,6 +80,7 @@ func TestLocks(t *testing.T) {
 		"older version arrives":   {"c ^1.15.0; c 1.15.0 1.15.1", "c 1.15.1", "c 1.15.1"},
 		"removed, newer exists":   {"c ^1.15.0; c 1.15.0 1.15.2", "c 1.15.1", "c 1.15.2"},
 		"locked is being deleted": {"c ^1.15.0; c 1.15.0 1.15.1!", "c 1.15.1", "LockedVersionRemoved"},
+		"only version is deleted": {"c ^1.15.0; c 1.15.1!", "c 1.15.1", "LockedVersionRemoved"},
 		"corrupt floor":           {"c *; c 1", "c banana", "LockedVersionRemoved"},
 		"root pins shared":        {"a ^1.15.0, c 1.0.3, p ~16.4; a 1.15.0 1.15.1 1.16.0-rc.1; c 1.0.3 1.1.0; p 16.4.0 16.4.2: c ^1.0.0", "", "a 1.15.1; c 1.0.3; p 16.4.2"},
 		"diamond":                 {"a ^1, b ^1; a 1: c ^1.0.0; b 1: c ~1.2; c 1.2.9 1.5.0", "", "a 1; b 1; c 1.2.9"},
@@ -140,6 +141,13 @@ func TestFailures(t *testing.T) {
 			"c ^1.15.0; c 1.15.0", "c 1.15.1", false, LockedVersionRemoved,
 			"locked c 1.15.1 is no longer available; the best remaining is 1.15.0, which would be a downgrade. Deliver 1.15.1 or newer" + approve + "c@1.15.0",
 		},
+		{"c ^1", "c 1", false, LockedVersionRemoved, "locked c 1 is no longer available. Deliver it or a newer match: c is not in the catalog; required by app 1 (^1)"},
+		{
+			"a ^1; a 1: c ^1; c 2", "a 1; c 1", true, LockedVersionRemoved,
+			"locked c 1 is no longer available. Deliver it or a newer match: no version of c satisfies ^1 (required by a 1); available: 2",
+		},
+		// The removed version would not satisfy the new requirement.
+		{"c ^2", "c 1", false, MissingDependency, "c is not in the catalog; required by app 1 (^2)"},
 		{"c ~1.4; c 1.4.2 1.5.0", "c 1.5.0", false, DowngradeRequired, "requirements now need c 1.4.2, locked is 1.5.0; change the requirements" + approve + "c@1.4.2"},
 	} {
 		t.Run(tc.catalog, func(t *testing.T) {
