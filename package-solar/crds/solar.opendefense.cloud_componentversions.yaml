@@ -31,7 +31,7 @@ spec:
     - jsonPath: .status.dependencyCount
       name: Deps
       type: integer
-    - jsonPath: .status.conditions[?(@.type=='DependenciesResolved')].status
+    - jsonPath: .status.conditions[?(@.type=='ClosureResolved')].status
       name: Resolved
       type: string
     - jsonPath: .status.conditions[?(@.type=='Ready')].reason

@@ -355,7 +355,7 @@ type Consumer struct {
 // +kubebuilder:printcolumn:name="Version",type=string,JSONPath=`.spec.tag`
 // +kubebuilder:printcolumn:name="Layer",type=string,JSONPath=`.spec.layer`
 // +kubebuilder:printcolumn:name="Deps",type=integer,JSONPath=`.status.dependencyCount`
-// +kubebuilder:printcolumn:name="Resolved",type=string,JSONPath=`.status.conditions[?(@.type=='DependenciesResolved')].status`
+// +kubebuilder:printcolumn:name="Resolved",type=string,JSONPath=`.status.conditions[?(@.type=='ClosureResolved')].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=='Ready')].reason`
 // +kubebuilder:printcolumn:name="Consumers",type=integer,JSONPath=`.status.consumerCount`
 // +kubebuilder:printcolumn:name="Lock",type=integer,JSONPath=`.spec.lock.revision`,priority=1
