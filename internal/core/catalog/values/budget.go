@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"text/template"
 	"text/template/parse"
+	"unsafe"
 )
 
 const (
@@ -21,6 +22,8 @@ const (
 // the limits above. An operand is a leaf of the parse tree, such as an argument.
 type budget struct {
 	iterations, calls, operands, bytes int
+	// mutable has the dicts that set and unset may change.
+	mutable map[unsafe.Pointer]bool
 }
 
 // instrument inserts a counting call at the start of every template and loop body.

@@ -3,46 +3,59 @@ package values
 import (
 	"errors"
 	"fmt"
+	"iter"
+	"maps"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"text/template"
+	"unsafe"
 
 	sprig "github.com/go-task/slim-sprig/v3"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/version"
 )
 
 // maxArgumentBytes limits the total size of all function arguments and results.
 const maxArgumentBytes = 8 << 20
 
-// sprigFunctions are the Sprig functions that untrusted templates may call. They are
-// deterministic and do not modify their arguments. Each returns at most a small
-// multiple of its input, or the function growth predicts its output size.
+// sprigFunctions are the Sprig functions that untrusted templates may call, with their
+// "must" variants. They are deterministic. Each takes linear time and returns at most a
+// small multiple of its input, or else work and growth predict its cost.
 var sprigFunctions = strings.Fields(`
 	trunc trim upper lower title substr repeat trimAll trimSuffix trimPrefix contains hasPrefix hasSuffix
 	quote squote cat indent nindent replace sha256sum toString toStrings atoi int int64 float64
 	splitList join add add1 sub div mod mul max min default empty coalesce all any compact ternary
 	toJson toRawJson kindOf kindIs base dir clean ext b64enc b64dec
-	list dict get hasKey pick omit append prepend first rest last initial reverse concat dig fail`)
+	list dict get hasKey pick omit append prepend first rest last initial reverse concat dig fail
+	trimall plural sha1sum adler32sum toDecimal split splitn until untilStep seq biggest maxf minf ceil floor round
+	sortAlpha fromJson toPrettyJson typeOf typeIs typeIsLike deepEqual isAbs b32enc b32dec
+	tuple set unset pluck push uniq without has mustSlice chunk urlParse urlJoin
+	regexMatch regexFind regexFindAll regexReplaceAll regexReplaceAllLiteral regexSplit regexQuoteMeta`)
 
 // unsafeVerbPattern matches a printf verb that prints an address, reuses an argument
 // or has a width above 99.
 var unsafeVerbPattern = regexp.MustCompile(`%[-+# .\d]*([p*\[]|\d{3})`)
 
 func (b *budget) functions() template.FuncMap {
+	b.mutable = map[unsafe.Pointer]bool{}
 	all := sprig.TxtFuncMap()
 	functions := template.FuncMap{
 		"toJSON": all["mustToJson"], "parseRef": ocm.ParseImage,
+		"keys": sortedKeys, "values": sortedValues, "semver": version.Semver, "semverCompare": version.SemverCompare,
 		// Built-in functions that allocate are redefined so that they are counted.
 		"print": fmt.Sprint, "println": fmt.Sprintln, "printf": printf,
 		"html": template.HTMLEscaper, "js": template.JSEscaper, "urlquery": template.URLQueryEscaper,
 	}
-	for _, name := range sprigFunctions {
-		functions[name] = all[name]
+	for name, function := range all {
+		if slices.Contains(sprigFunctions, name) || slices.Contains(sprigFunctions, plainName(name)) {
+			functions[name] = function
+		}
 	}
 	for name, function := range functions {
-		functions[name] = b.counted(name, reflect.ValueOf(function))
+		functions[name] = b.counted(plainName(name), reflect.ValueOf(function))
 	}
 	functions["index"] = index
 	return functions
@@ -62,52 +75,72 @@ func (b *budget) counted(name string, function reflect.Value) any {
 		if count, size := growth(name, args); size > 0 && count > MaxBytes/size {
 			panic(errTooLong)
 		}
+		b.spend(int(min(work(name, args)/stepsPerByte, maxArgumentBytes)))
+		b.checkMutation(name, args)
 		results := call(args)
 		if results[0].Kind() == reflect.String && results[0].Len() > MaxBytes {
 			panic(errTooLong)
 		}
 		b.addSize(results[0])
+		b.trackDicts(name, results[0])
 		return results
 	}).Interface()
 }
 
-// growth returns how many copies of how many bytes a call would add to its input.
-func growth(name string, args []reflect.Value) (count, size int) {
-	switch name {
-	case "repeat":
-		return int(args[0].Int()), args[1].Len()
-	case "indent", "nindent":
-		return int(args[0].Int()), strings.Count(args[1].String(), "\n") + 1
-	case "replace":
-		return strings.Count(args[2].String(), args[0].String()), args[1].Len()
-	case "join":
-		if list := args[1].Elem(); list.Kind() == reflect.Slice {
-			return list.Len() - 1, args[0].Len()
-		}
+func (b *budget) addSize(value reflect.Value) {
+	size := 32 // Allows for the value's header and for printf's padding.
+	if value.Kind() == reflect.String {
+		size += value.Len()
 	}
-	return 0, 0
+	b.spend(size)
+	for part := range parts(value) {
+		b.addSize(part)
+	}
 }
 
-func (b *budget) addSize(value reflect.Value) {
-	b.bytes += 32         // Allows for the value's header and for printf's padding.
-	switch value.Kind() { //nolint:exhaustive // Other kinds have a fixed size.
-	case reflect.String:
-		b.bytes += value.Len()
-	case reflect.Interface:
-		b.addSize(value.Elem())
-	case reflect.Slice, reflect.Map:
-		for key, item := range value.Seq2() {
-			b.addSize(key)
-			b.addSize(item)
-		}
-	case reflect.Struct:
-		for _, field := range value.Fields() {
-			b.addSize(field)
+func (b *budget) spend(bytes int) {
+	if b.bytes += bytes; b.bytes > maxArgumentBytes {
+		panic(fmt.Errorf("function arguments and work exceed the limit of %d bytes in total", maxArgumentBytes))
+	}
+}
+
+// parts yields the values that a value contains directly, with the keys of a map.
+func parts(value reflect.Value) iter.Seq[reflect.Value] {
+	return func(yield func(reflect.Value) bool) {
+		switch value.Kind() { //nolint:exhaustive // Other kinds contain nothing.
+		case reflect.Interface, reflect.Pointer:
+			yield(value.Elem())
+		case reflect.Slice, reflect.Map:
+			for key, item := range value.Seq2() {
+				if value.Kind() == reflect.Map && !yield(key) || !yield(item) {
+					return
+				}
+			}
+		case reflect.Struct:
+			for _, field := range value.Fields() {
+				if !yield(field) {
+					return
+				}
+			}
 		}
 	}
-	if b.bytes > maxArgumentBytes {
-		panic(fmt.Errorf("function arguments exceed the limit of %d bytes in total", maxArgumentBytes))
+}
+
+// sortedKeys and sortedValues replace Sprig's functions, whose order is random.
+func sortedKeys(dicts ...map[string]any) []string {
+	keys := []string{}
+	for _, dict := range dicts {
+		keys = append(keys, slices.Sorted(maps.Keys(dict))...)
 	}
+	return keys
+}
+
+func sortedValues(dict map[string]any) []any {
+	items := []any{}
+	for _, key := range sortedKeys(dict) {
+		items = append(items, dict[key])
+	}
+	return items
 }
 
 func printf(format string, args ...any) (string, error) {
