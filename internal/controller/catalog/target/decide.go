@@ -3,18 +3,21 @@ package target
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
 	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
 )
 
@@ -36,7 +39,7 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *ro
 	t.Report(registryResolved)
 	e.waitingSince = cmp.Or(t.Status.WaitingSince, e.timestamp())
 	ready, published := readyArtifacts(nodes), collected.Input.Published
-	for e.selectNext(t, collected, result, ready) {
+	for e.selectNext(t, collected, result, ready, failedReleases(used, nodes)) {
 		if !mayPush(t) {
 			reportUnpublished(t, v1alpha1.ReasonObserveOnly, "spec.managementPolicies does not allow publishing")
 			return false, nil
@@ -94,16 +97,30 @@ func readyArtifacts(nodes map[string]*rollout.Node) map[string]plan.Artifact {
 	return ready
 }
 
-// selectNext applies the publish grace period, and reports whether the registry differs
-// from the result.
-func (e *external) selectNext(t *v1alpha1.Target, collected *rollout.Collection, result plan.Result, ready map[string]plan.Artifact) bool {
+// failedReleases returns the Releases that need a node which is known not to render.
+func failedReleases(planned []v1alpha1.PlanNode, nodes map[string]*rollout.Node) sets.Set[string] {
+	failed := sets.New[string]()
+	for _, p := range planned {
+		n := nodes[p.ID]
+		// NotResolved also shows between the two writes that update a lock.
+		blocked := slices.ContainsFunc(n.Findings, func(f gate.Finding) bool { return f.Reason != gate.NotResolved })
+		if blocked || n.Failure != "" || n.Unknown != nil && !errors.Is(n.Unknown, preflight.ErrPending) {
+			failed.Insert(p.Releases...)
+		}
+	}
+	return failed
+}
+
+// selectNext applies the publish grace period, which failed Releases do not get, and reports
+// whether the registry differs from the result.
+func (e *external) selectNext(t *v1alpha1.Target, collected *rollout.Collection, result plan.Result, ready map[string]plan.Artifact, failed sets.Set[string]) bool {
 	published := collected.Input.Published
 	e.next, e.waiting = plan.Publishable(collected.Input, result, ready)
 	if t.Status.WaitingSince = nil; len(e.waiting) > 0 {
 		t.Status.WaitingSince = e.waitingSince
 		e.wakeAt(t, e.now.Add(recheck))
 		// A withdrawal does not wait: a deleted Release is billed until it is withdrawn.
-		if end := e.waitingSince.Add(e.PublishGrace); e.now.Before(end) && !collected.Withdrawing {
+		if end := e.waitingSince.Add(e.PublishGrace); e.now.Before(end) && !collected.Withdrawing && !failed.HasAll(e.waiting...) {
 			e.wakeAt(t, end)
 			e.next = published
 			return !e.intact && t.Status.Index != nil && t.Status.Index.Reference == e.reference()

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -29,6 +30,20 @@ func (f *fixture) stored(tasks []v1alpha1.RenderTask) (versions []string) {
 func (f *fixture) block(version string) {
 	cv := &v1alpha1.ComponentVersion{ObjectMeta: f.named(version)}
 	catalogapitest.Update(f.t, f.client, cv, func() { cv.Annotations = map[string]string{v1alpha1.AnnotationUnrenderable: "BlobMissing"} })
+}
+
+// stallRendering keeps the controllers waiting for the content of a ComponentVersion.
+func (f *fixture) stallRendering(version string) {
+	cv := &v1alpha1.ComponentVersion{ObjectMeta: f.named(version)}
+	f.await(cv, func() error { return nil })
+	digest := cv.Spec.Resources[cv.Spec.Entrypoint.ResourceName].Digest
+	f.proxy.Intercept("", func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet && strings.HasSuffix(r.URL.Path, digest) {
+			<-r.Context().Done()
+			return
+		}
+		f.serveRegistry(w, r)
+	})
 }
 
 func TestLifecycle(t *testing.T) {
@@ -118,9 +133,9 @@ func TestBlockedReleaseStaysPublished(t *testing.T) {
 }
 
 func TestPublishGrace(t *testing.T) {
-	f, r := newDeployment(t, "broken 1.0.0; web 1.0.0")
-	f.block("broken-1.0.0")
-	f.bind("b", "broken-1.0.0")
+	f, r := newDeployment(t, "slow 1.0.0; web 1.0.0")
+	f.stallRendering("slow-1.0.0")
+	f.bind("b", "slow-1.0.0")
 	healthy := f.bind("c", "web-1.0.0")
 	f.awaitCondition(healthy, "Rendered=True/")
 	f.advance(delay / 2)
@@ -130,6 +145,18 @@ func TestPublishGrace(t *testing.T) {
 	t.Log("A withdrawal does not wait.")
 	f.remove(r)
 	f.expect("a/db@1.0.0 c/web@1.0.0")
+}
+
+// The clock stands still, so the grace period never ends.
+func TestFailedReleasesDelayNoOthers(t *testing.T) {
+	f, _ := newDeployment(t, "blocked 1.0.0; top 1.0.0: invalid ^1; invalid 1.0.0; web 1.0.0")
+	f.block("blocked-1.0.0")
+	invalid := &v1alpha1.ComponentVersion{ObjectMeta: f.named("invalid-1.0.0")}
+	catalogapitest.Update(t, f.client, invalid, func() { invalid.Spec.Entrypoint.Type = v1alpha1.EntrypointTypeKRO })
+	f.awaitCondition(f.bind("b", "blocked-1.0.0"), "Ready=False/Unrenderable")
+	f.awaitCondition(f.bind("c", "top-1.0.0"), "Ready=False/DependencyRenderFailed")
+	f.awaitReady(f.bind("d", "web-1.0.0"))
+	f.expect(deployed + " d/web@1.0.0")
 }
 
 func TestRestartPushesNothing(t *testing.T) {
