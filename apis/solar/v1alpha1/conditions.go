@@ -21,6 +21,8 @@ const (
 	TypeDependenciesReady        = "DependenciesReady"
 	TypeRendered                 = "Rendered"
 	TypePublished                = "Published"
+	TypeResourcesSkipped         = "ResourcesSkipped"
+	TypeBilled                   = "Billed"
 	TypeRolloutComplete          = "RolloutComplete"
 )
 
@@ -129,6 +131,15 @@ const (
 	ReasonWaitingForTarget       = "WaitingForTarget"
 	ReasonGated                  = "Gated"
 	ReasonWaitingForHealth       = "WaitingForHealth"
+)
+
+// Reasons of the conditions of a Release that do not affect its readiness.
+const (
+	ReasonResourceNotDeployed     = "ResourceNotDeployed"
+	ReasonSubscriptionActive      = "SubscriptionActive"
+	ReasonSubscriptionPending     = "SubscriptionPending"
+	ReasonSubscriptionBlocked     = "SubscriptionBlocked"
+	ReasonSubscriptionDeactivated = "SubscriptionDeactivated"
 )
 
 // Reasons of Profiles.

@@ -18,6 +18,10 @@ const (
 	// AnnotationUnrenderable holds the reason why a ComponentVersion cannot be deployed.
 	AnnotationUnrenderable = Group + "/unrenderable"
 
+	// AnnotationUndeployed lists the resources of a discovered ComponentVersion that may be
+	// meant to be installed, but are not.
+	AnnotationUndeployed = Group + "/undeployed"
+
 	// AnnotationOrigin says what created a Component or ComponentVersion.
 	AnnotationOrigin = Group + "/origin"
 

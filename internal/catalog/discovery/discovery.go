@@ -33,6 +33,8 @@ type Options struct {
 	Components []string
 	// Parallelism is the number of concurrent requests. The default is 8.
 	Parallelism int
+	// OnChange, if set, is called whenever a new or changed version has been read.
+	OnChange func()
 }
 
 // MissesUntilRemoved is the number of complete scans that confirm a removal.
@@ -45,11 +47,22 @@ type Record struct {
 	SubPath string
 	// ManifestDigest can be cleared to force a read, for example after Options change.
 	ManifestDigest string
-	Dependencies   []entry.Dependency
+	// Pins, if set, makes such a forced read reproduce the digests of the last one.
+	Pins         *Pins
+	Dependencies []entry.Dependency
 	// Warnings are reported again while the version is unchanged.
 	Warnings []*problem.Error
 	// Misses counts the consecutive complete scans that did not find it, up to two.
 	Misses int
+}
+
+// Pins holds what the tags of a descriptor's resources resolved to. Resolving them again
+// would deploy whatever has been pushed to a tag since.
+type Pins struct {
+	// ManifestDigest identifies the descriptor. The pins do not apply to another one.
+	ManifestDigest string
+	// Digests is indexed by resource key. A digest is empty if its tag was not resolved.
+	Digests map[string]string
 }
 
 // Removed reports whether the version is considered deleted from the registry.

@@ -1,6 +1,7 @@
 package discovery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -24,6 +25,9 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 	if problem.ReasonOf(err) == problem.DigestMismatch { // Possibly corrupted in transit.
 		changed, err = s.find(ctx, key)
 	}
+	if err == nil {
+		s.compareCopies(ctx, key, changed)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	record, known := s.known[key]
@@ -42,6 +46,9 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 	}
 	if changed == nil {
 		return record
+	}
+	if s.options.OnChange != nil {
+		s.options.OnChange()
 	}
 	if known && record.ID != changed.ID { // 1.0.0-a+b and 1.0.0-a.build-b share a tag.
 		record.Misses = MissesUntilRemoved
@@ -76,6 +83,27 @@ func (s *scan) find(ctx context.Context, key tagged) (changed *entry.Entry, err 
 	return changed, err
 }
 
+// compareCopies reports a version that has other content under another repository prefix.
+// changed is the result of find. A copy that cannot be read does not affect the scan.
+func (s *scan) compareCopies(ctx context.Context, key tagged, changed *entry.Entry) {
+	used := s.known[key]
+	if changed != nil {
+		used = Record{ID: changed.ID, SubPath: changed.SubPath, ManifestDigest: changed.ManifestDigest}
+	}
+	for _, subPath := range slices.Compact(slices.Sorted(slices.Values(s.pending[key]))) {
+		if subPath == used.SubPath {
+			continue
+		}
+		path := ocm.Repository{SubPath: subPath, Component: key.component}.Path()
+		if digest, err := s.registry.Resolve(ctx, path, key.tag); err == nil && digest != used.ManifestDigest {
+			s.mu.Lock()
+			s.addProblem(used.ID, Conflict("repository "+used.repository().Path(), used.ManifestDigest, "repository "+path, digest))
+			s.mu.Unlock()
+			return
+		}
+	}
+}
+
 // read downloads a component descriptor and builds its catalog entry. A transient error
 // fails the whole read: later scans skip an unchanged digest, so they would never
 // complete a partial entry.
@@ -88,10 +116,11 @@ func (s *scan) read(ctx context.Context, repository ocm.Repository, tag string) 
 	if err != nil {
 		return nil, err
 	}
+	pinned := s.applyPins(e)
 	if err := s.describeChart(ctx, e); err != nil {
 		return nil, err
 	}
-	if err := s.resolveImages(ctx, e); err != nil {
+	if err := s.resolveImages(ctx, e, pinned); err != nil {
 		return nil, err
 	}
 	if err := s.renderValues(ctx, e, stored.Descriptor); err != nil {
@@ -118,11 +147,25 @@ func condense(warnings []*problem.Error) (kept []*problem.Error) {
 	return kept
 }
 
-// resolveImages adds the digests of the tagged artifacts that this registry serves.
-func (s *scan) resolveImages(ctx context.Context, e *entry.Entry) error {
+// applyPins gives the resources the digests of their record's Pins, and returns those.
+func (s *scan) applyPins(e *entry.Entry) map[string]string {
+	pins := s.known[taggedOf(e.ID)].Pins
+	if pins == nil || pins.ManifestDigest != e.ManifestDigest {
+		return nil
+	}
+	for key, r := range e.Resources {
+		r.Digest = cmp.Or(r.Digest, pins.Digests[key])
+		e.Resources[key] = r
+	}
+	return pins.Digests
+}
+
+// resolveImages adds the digests of the tagged artifacts that this registry serves, except
+// for the pinned ones.
+func (s *scan) resolveImages(ctx context.Context, e *entry.Entry, pinned map[string]string) error {
 	for _, key := range slices.Sorted(maps.Keys(e.Resources)) {
 		r := e.Resources[key]
-		if r.Digest != "" || r.Tag == "" || !s.options.Serves(r.Host) {
+		if _, kept := pinned[key]; kept || r.Digest != "" || r.Tag == "" || !s.options.Serves(r.Host) {
 			continue
 		}
 		digest, err := s.registry.Resolve(ctx, r.Repository, r.Tag)
@@ -159,6 +202,9 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 		}
 		if err == nil {
 			chart.Values, err = values.Render(string(text), values.Data{OCIResources: s.localImages(e), Component: *descriptor})
+		}
+		if err == nil && key == e.Entrypoint.Resource {
+			err = values.CheckOutput(chart.Values)
 		}
 		if err != nil {
 			e.MarkUnrenderable(problem.New(problem.InvalidValuesTemplate, "resource %s: %v", chart.ValuesTemplate, err))

@@ -21,6 +21,11 @@ func (s *scan) addProblem(id entry.ID, p *problem.Error) {
 	s.result.Problems = append(s.result.Problems, Problem{ID: id, Reason: p.Reason, Message: p.Message})
 }
 
+// Conflict describes two copies of a version that differ, by their places and digests.
+func Conflict(used, usedDigest, ignored, ignoredDigest string) *problem.Error {
+	return problem.New(problem.ContentConflict, "%s has %s, which is used, and %s has %s, which is ignored; delete the wrong copy", used, usedDigest, ignored, ignoredDigest)
+}
+
 // countMisses updates how many consecutive scans have not found each version. It resets
 // the count of those found and, after a complete scan, increases the others.
 func (s *scan) countMisses(increment func(Record) int) {

@@ -200,7 +200,12 @@ func TestSubPaths(t *testing.T) {
 	f.push("a", "app:v1")
 	f.scan()
 	check.Equal(t, f.last.Records[0].SubPath, "b")
-	check.Equal(t, f.proxy.TakeCounts(), map[string]int{"GET _catalog": 1, "GET tags": 3, "HEAD manifests": 1})
+	check.Equal(t, f.proxy.TakeCounts(), map[string]int{"GET _catalog": 1, "GET tags": 3, "HEAD manifests": 3})
+	used, other := f.last.Records[0].ManifestDigest, f.push("c", "app:v1", "lib:v1")
+	f.scan("ContentConflict app:v1")
+	check.Equal(t, f.last.Problems[0].Message, "repository b/component-descriptors/example.com/app has "+used+", which is used, and "+
+		"repository c/component-descriptors/example.com/app has "+other+", which is ignored; delete the wrong copy")
+	f.push("c", "app:v1")
 	f.registry.Delete(t, "b", domain+"app:v1")
 	f.scan("app:v1")
 	check.Equal(t, f.last.Records[0].SubPath, "a")
@@ -266,13 +271,13 @@ func TestResourcesAndValues(t *testing.T) {
 	f.options.SubPath, f.options.Aliases = "sub", []string{alias.Config.Host}
 	const image = "/component-descriptors/example.com/image:v1" // Any manifest can stand in for an image.
 	digest := f.push("", "image:v1")
+	text := "a: {{.OCIResources.image.Host}} {{.OCIResources.image.Digest -}}"
 	push := func(size int) {
-		text := "{{.OCIResources.image.Host}} {{.OCIResources.image.Digest -}}"
 		template := ocm.Blob{MediaType: "application/yaml", Data: fmt.Appendf(nil, "%-*s", size, text)}
 		d := registrytest.Component(domain + "app:v1")
 		d.Resources = []ocm.Resource{
 			{Name: "chart", Type: "helmChart", Access: ocm.Access{"type": "relativeOciReference", "reference": "absent:v1"}},
-			{Name: "image", Access: ocm.Access{"type": "ociArtifact", "imageReference": "http://" + alias.Config.Host + image}},
+			{Name: "image", Type: "ociImage", Access: ocm.Access{"type": "ociArtifact", "imageReference": "http://" + alias.Config.Host + image}},
 			{Name: "foreign", Access: ocm.Access{"type": "ociArtifact", "imageReference": "http://" + foreign.Config.Host + image}},
 			{Name: "values", Access: ocm.Access{"type": "localBlob", "localReference": template.Describe().Digest}, Labels: []ocm.Label{{Name: "opendefense.cloud/helm/values-for", Value: "chart", Signing: true}}},
 		}
@@ -283,7 +288,7 @@ func TestResourcesAndValues(t *testing.T) {
 	f.scan("RegistryUnreachable app:v1", "incomplete")
 	f.proxy.Intercept("", nil)
 	f.scan("app:v1")
-	check.Equal(t, f.last.Changed[0].Resources["chart"].Values, f.options.Host+" "+digest)
+	check.Equal(t, f.last.Changed[0].Resources["chart"].Values, "a: "+f.options.Host+" "+digest)
 	check.Equal(t, f.last.Changed[0].Resources["foreign"].Digest, "")
 	check.Equal(t, f.proxy.TakeCounts(), map[string]int{"GET _catalog": 1, "GET tags": 1, "GET manifests": 2, "GET blobs": 3, "HEAD manifests": 2})
 	check.Equal(t, foreign.TakeCounts(), nil)
@@ -293,6 +298,11 @@ func TestResourcesAndValues(t *testing.T) {
 	f.scan("app:v1", "InvalidValuesTemplate app:v1")
 	check.Equal(t, f.last.Changed[0].Unrenderable, problem.InvalidValuesTemplate)
 	f.scan("InvalidValuesTemplate app:v1")
+
+	text = "a: 1\na: 2"
+	push(0)
+	f.scan("app:v1", "InvalidValuesTemplate app:v1")
+	check.Want(t, f.last.Changed[0].Warnings[0], problem.InvalidValuesTemplate, "duplicate key")
 }
 
 func TestWebhook(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/snapshot"
 )
 
@@ -134,4 +136,20 @@ func LoadObjects(ctx context.Context, reader client.Reader, namespace string, pu
 		objects.Grants = append(objects.Grants, grants...)
 	}
 	return objects, keys, nil
+}
+
+// Undeployed lists the resources of cv that may be meant to be installed, but are not. The
+// entrypoint of a hand-written version is a deliberate choice, so only its absence counts.
+func Undeployed(cv *v1alpha1.ComponentVersion) string {
+	if Discovered(cv) || cv.Spec.Entrypoint != nil && cv.Spec.Entrypoint.ResourceName != "" {
+		return cv.Annotations[v1alpha1.AnnotationUndeployed]
+	}
+	var names []string
+	for name, r := range cv.Spec.Resources {
+		if r.Type != "" && !entry.IsPassive(r.Type) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
 }

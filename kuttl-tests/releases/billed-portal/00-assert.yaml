@@ -5,6 +5,8 @@ commands:
       . "$TEST_DIR/portal.sh"
       tenant acme subscribed ready
       tenant globex subscribed pending TargetNotFound
+      tenant acme shows release/portal Billed=True/SubscriptionActive
+      tenant globex shows release/portal Billed=False/SubscriptionPending
       contains "$(tenant globex get portals/portal '{.status.release.conditions}')" MissingDependency example.com/cert-manager
       # A second Portal in the namespace neither replaces the first nor is billed.
       tenant acme shows release/another DependencyConflict=True/NamespaceConflict

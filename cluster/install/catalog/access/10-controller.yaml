@@ -22,6 +22,9 @@ rules:
   - apiGroups: [solar.opendefense.cloud]
     resources: [profiles/finalizers, targets/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptions] # the Billed condition of Releases; optional
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [secrets] # registry credentials, read by name
     verbs: [get]

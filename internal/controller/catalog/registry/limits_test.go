@@ -72,7 +72,7 @@ func TestContentLimits(t *testing.T) {
 				check.OK(t, f.remote.Client.PushManifest(t.Context(), "component-descriptors/"+domain+name, top, nil, "v1"))
 			}
 		}},
-		"resources": {500, "TooLarge", "500", func(name string, n int) { with(name, "  resources:\n"+numbered("  - name: r%d\n", n)) }},
+		"resources": {500, "TooLarge", "500", func(name string, n int) { with(name, "  resources:\n"+numbered("  - {name: r%d, type: sbom}\n", n)) }},
 		"references": {256, "TooLarge", "256", func(name string, n int) {
 			with(name, "  componentReferences:\n"+numbered("  - {name: r%d, componentName: example.com/a, version: v1}\n", n))
 		}},
@@ -82,12 +82,12 @@ func TestContentLimits(t *testing.T) {
 			f.remote.Push(t, "", d)
 		}},
 		"object-kib": {1023, "RejectedByAPI", "1048576", func(name string, n int) {
-			with(name, "  resources: [{name: aa, type: "+strings.Repeat("a", n<<10)+"}]")
+			with(name, "  resources: [{name: aa, type: sbom, access: {mediaType: "+strings.Repeat("a", n<<10)+"}}]")
 		}},
 		// n is the last digit of 2^64 - 1.
 		"version":      {5, "InvalidVersion", "64", func(name string, n int) { f.push(fmt.Sprint(name, ":1.1844674407370955161", n)) }},
-		"template-in":  {256 << 10, template, "262144", func(name string, n int) { f.pushTemplate(name, pad("{{1 -}}", n)) }},
-		"template-out": {256 << 10, template, "262144", func(name string, n int) { f.pushTemplate(name, fmt.Sprintf(`x{{repeat %d "x"}}`, n-1)) }},
+		"template-in":  {256 << 10, template, "262144", func(name string, n int) { f.pushTemplate(name, pad("a: {{1 -}}", n)) }},
+		"template-out": {256 << 10, template, "262144", func(name string, n int) { f.pushTemplate(name, fmt.Sprintf(`#{{repeat %d "x"}}`, n-1)) }},
 		"iterations":   {100_000, template, "100000", func(name string, n int) { f.pushTemplate(name, fmt.Sprintf("{{range %d}}{{end}}", n)) }},
 	}
 	for name, tc := range limits {

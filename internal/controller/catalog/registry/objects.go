@@ -1,8 +1,10 @@
 package registry
 
 import (
+	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -81,6 +83,10 @@ func (p *pass) merge(cv *v1alpha1.ComponentVersion, e *entry.Entry) error {
 	delete(cv.Annotations, v1alpha1.AnnotationUnrenderable)
 	if e.Unrenderable != "" {
 		cv.Annotations[v1alpha1.AnnotationUnrenderable] = string(e.Unrenderable)
+	}
+	delete(cv.Annotations, v1alpha1.AnnotationUndeployed)
+	if len(e.Undeployed) > 0 {
+		cv.Annotations[v1alpha1.AnnotationUndeployed] = fmt.Sprintf("%.4096s", strings.Join(e.Undeployed, ", "))
 	}
 	return p.storeRecord(cv, e)
 }

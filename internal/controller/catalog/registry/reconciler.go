@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
@@ -196,17 +197,30 @@ func (p *pass) refresh(ctx context.Context) {
 }
 
 // discover reads the registry with read and writes the result to the API server.
-// Dependency resolution in the namespace waits meanwhile.
+// Dependency resolution in the namespace waits meanwhile. For a registry that may never
+// answer, it waits only once there is something to write.
 func (p *pass) discover(ctx context.Context, read func(*oci.Client, *writer) (discovery.Result, error)) outcome {
 	remote, err := p.options.Registries.Client(ctx, p.registry)
 	if err != nil {
 		return notStarted(err)
 	}
-	defer p.options.Scans.Begin(p.registry.Namespace)()
+	end := func() {}
+	defer func() { end() }()
+	begin := sync.OnceFunc(func() { end = p.options.Scans.Begin(p.registry.Namespace) })
+	if p.scanOptions.OnChange = begin; p.responsive() {
+		begin()
+	}
 	w := p.newWriter()
 	if w.result.Result, err = read(remote, w); err != nil {
 		return notStarted(apiProblem(err))
 	}
+	begin()
 	w.write(ctx)
 	return w.result
+}
+
+// responsive reports whether the registry answered the last requests for its current spec.
+func (p *pass) responsive() bool {
+	return p.registry.Status.ObservedGeneration == p.registry.Generation &&
+		!slices.ContainsFunc(p.state.problems, func(found v1alpha1.RegistryProblem) bool { return found.Reason == v1alpha1.ReasonRegistryUnreachable })
 }

@@ -67,13 +67,20 @@ func TestSchedule(t *testing.T) {
 	reconcile(0, 1, time.Hour)
 	reconcile(20*time.Minute, 0, 40*time.Minute)
 
-	f.proxy.Intercept("/", registrytest.Status(http.StatusServiceUnavailable))
+	// Only the scan of a registry that answered last time holds back dependency resolution.
+	unavailable := func(wantRunning bool) {
+		f.proxy.Intercept("/", func(w http.ResponseWriter, _ *http.Request) {
+			if f.options.Scans.Running(f.object.Namespace) != wantRunning {
+				t.Errorf("want the scan to count as running: %t", wantRunning)
+			}
+			w.WriteHeader(http.StatusServiceUnavailable)
+		})
+	}
+	unavailable(true)
 	reconcile(delay, 1, time.Second)
+	unavailable(false)
 	reconcile(delay, 1, 2*time.Second)
 	f.proxy.Intercept("/", func(w http.ResponseWriter, _ *http.Request) {
-		if !f.options.Scans.Running(f.object.Namespace) {
-			t.Error("the scan is not reported as running")
-		}
 		w.Header().Set("Retry-After", "3600")
 		w.WriteHeader(http.StatusTooManyRequests)
 	})
@@ -116,7 +123,20 @@ func TestSuspendCancelsScan(t *testing.T) {
 	f.object.Spec.Components, f.object.Spec.ScanInterval = strings.Fields(numbered(domain+"c%d ", 50)), &metav1.Duration{Duration: time.Hour}
 	catalogapitest.Create(t, f.client, f.object)
 	catalogapitest.Wait(t, f.client, f.object, func() error { return expect(stalled.Load(), true) })
+	check.Equal(t, f.options.Scans.Running(f.object.Namespace), false) // It has nothing to deliver.
 	catalogapitest.Update(t, f.client, f.object, func() { f.object.Spec.Suspend = true })
 	f.wantCondition("Ready", "False", "Suspended")
 	check.Equal(t, f.object.Status.Problems, nil)
+}
+
+func TestFirstScanHoldsResolutionOnceItFindsAVersion(t *testing.T) {
+	f := newFixture(t, registrytest.Options{})
+	f.push("app:v1")
+	f.push("lib:v1")
+	f.proxy.Intercept("lib/manifests", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	f.object.Spec.ScanInterval = &metav1.Duration{Duration: time.Hour}
+	catalogapitest.Create(t, f.client, f.object)
+	catalogapitest.Wait(t, f.client, f.object, func() error { return expect(f.options.Scans.Running(f.object.Namespace), true) })
+	check.Equal(t, len(f.versions()), 0)
+	f.manager.Stop()
 }

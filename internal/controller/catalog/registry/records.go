@@ -21,7 +21,7 @@ const (
 	maxSpecBytes = 1 << 20
 	// mappingVersion must be increased when a descriptor maps to a different object than
 	// in the previous release, so that all descriptors are read again.
-	mappingVersion = 1
+	mappingVersion = 2
 )
 
 // A storedRecord is the value of a ComponentVersion's scan-record annotation. With the
@@ -41,8 +41,12 @@ type storedWarning struct {
 
 // checksum covers discovery's fields of cv and the settings that they depend on. If
 // either is edited, the next scan reads the descriptor again.
-func (p *pass) checksum(cv *v1alpha1.ComponentVersion) (string, error) {
-	data, err := json.Marshal([]any{mappingVersion, p.scanOptions.Options, descriptorFields(cv.Spec), cv.Annotations[v1alpha1.AnnotationUnrenderable]})
+func (p *pass) checksum(cv *v1alpha1.ComponentVersion, mapping int) (string, error) {
+	fields := []any{mapping, p.scanOptions.Options, descriptorFields(cv.Spec), cv.Annotations[v1alpha1.AnnotationUnrenderable]}
+	if undeployed, ok := cv.Annotations[v1alpha1.AnnotationUndeployed]; ok {
+		fields = append(fields, undeployed)
+	}
+	data, err := json.Marshal(fields)
 	if len(data) > maxSpecBytes {
 		return "", problem.New(problem.RejectedByAPI, "the ComponentVersion exceeds the limit of %d bytes; use fewer or smaller resources and values templates", maxSpecBytes)
 	}
@@ -51,7 +55,7 @@ func (p *pass) checksum(cv *v1alpha1.ComponentVersion) (string, error) {
 
 func (p *pass) storeRecord(cv *v1alpha1.ComponentVersion, e *entry.Entry) (err error) {
 	stored := storedRecord{Component: e.Component, SubPath: e.SubPath}
-	if stored.Checksum, err = p.checksum(cv); err != nil {
+	if stored.Checksum, err = p.checksum(cv, mappingVersion); err != nil {
 		return err
 	}
 	for _, w := range e.Warnings {
@@ -92,9 +96,11 @@ func (w *writer) records(ctx context.Context, filters ...client.ListOption) ([]d
 // record leaves the digest empty if cv or its Component must be written again.
 func (w *writer) record(ctx context.Context, id entry.ID, cv *v1alpha1.ComponentVersion, stored storedRecord) discovery.Record {
 	record := discovery.Record{ID: id, SubPath: stored.SubPath}
-	checksum, err := w.checksum(cv)
+	checksum, err := w.checksum(cv, mappingVersion)
 	if err == nil && checksum == stored.Checksum && w.client.Get(ctx, w.key(cv.Spec.ComponentRef.Name), &v1alpha1.Component{}, client.UnsafeDisableDeepCopy) == nil {
 		record.ManifestDigest = cv.Spec.ManifestDigest
+	} else {
+		record.Pins = w.upgradePins(cv, stored)
 	}
 	for _, d := range cv.Spec.Dependencies {
 		record.Dependencies = append(record.Dependencies, entry.Dependency{Component: d.ComponentName, ReferencedVersion: d.ReferencedVersion})
@@ -108,4 +114,20 @@ func (w *writer) record(ctx context.Context, id entry.ID, cv *v1alpha1.Component
 		record.Misses = 1
 	}
 	return record
+}
+
+// upgradePins returns the digests of cv if only an increase of mappingVersion makes it
+// outdated, or else nil. An upgrade of the provider must not change what is deployed.
+func (p *pass) upgradePins(cv *v1alpha1.ComponentVersion, stored storedRecord) *discovery.Pins {
+	for mapping := 1; mapping < mappingVersion; mapping++ {
+		if checksum, err := p.checksum(cv, mapping); err != nil || checksum != stored.Checksum {
+			continue
+		}
+		pins := &discovery.Pins{ManifestDigest: cv.Spec.ManifestDigest, Digests: map[string]string{}}
+		for key, r := range cv.Spec.Resources {
+			pins.Digests[key] = r.Digest
+		}
+		return pins
+	}
+	return nil
 }

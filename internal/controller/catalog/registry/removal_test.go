@@ -62,6 +62,14 @@ func TestVersionMovesBetweenRegistries(t *testing.T) {
 	check.Equal(t, f.catalogWrites(), nil)
 	check.Equal(t, f.proxy.TakeCounts()["GET blobs"], 0)
 
+	other := f.remote.Push(t, "b", registrytest.Component(domain+"app:v1", domain+"lib:v1"))
+	for range 2 {
+		f.scan("ContentConflict app:v1")
+		wantContains(t, second.Status.Problems[0].Message, "Registry main has "+f.version("app:v1").Spec.ManifestDigest+", which is used, and Registry mirror has "+other)
+	}
+	f.remote.Push(t, "b", app)
+	scan(second, "main")
+
 	f.remote.Delete(t, "a", domain+"app:v1")
 	scan(first, "main")
 	scan(first, "mirror")

@@ -76,6 +76,21 @@ func (w *writer) write(ctx context.Context) {
 	}
 	w.writeAvailability(ctx)
 	w.awaitCache(ctx)
+	w.reportConflicts(ctx)
+}
+
+// reportConflicts reports the versions that another Registry provides with other content.
+func (w *writer) reportConflicts(ctx context.Context) {
+	for _, record := range w.result.Records {
+		if _, duplicate := w.state.duplicate(record.ID); !duplicate {
+			continue
+		}
+		cv := &v1alpha1.ComponentVersion{}
+		err := w.retry(func(reader client.Reader) error { return reader.Get(ctx, w.key(record.ObjectName()), cv) })
+		if err == nil && cv.Spec.ManifestDigest != record.ManifestDigest && objects.Discovered(cv) && w.ownedByOther(ctx, cv.Spec.RegistryRef) {
+			w.report(record.ID, discovery.Conflict("Registry "+cv.Spec.RegistryRef.Name, cv.Spec.ManifestDigest, "Registry "+w.registry.Name, record.ManifestDigest))
+		}
+	}
 }
 
 // levels splits entries that are in dependency order into groups that can be written in parallel.

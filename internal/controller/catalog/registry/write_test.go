@@ -1,6 +1,9 @@
 package registry
 
 import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -38,7 +41,7 @@ func TestObjects(t *testing.T) {
 	}
 	digest := f.remote.Push(t, "sub", d, template)
 	f.remote.Push(t, "sub", registrytest.Component("opendefense.cloud/cert-manager:1.15.1"))
-	f.scan()
+	f.scan("ResourceNotDeployed opendefense.cloud/my-platform-service:2.3.0")
 	f.wantCondition("Ready", "True", "Available")
 	check.Equal(t, f.object.Status.Found, 2)
 	check.Equal(t, len(f.catalogWrites()), 4) // One create per Component and ComponentVersion.
@@ -46,6 +49,7 @@ func TestObjects(t *testing.T) {
 	const component = "opendefense-cloud-my-platform-service-ce0570eb"
 	cv := f.versions()[1]
 	check.Equal(t, cv.Name, "opendefense-cloud-my-platform-service-2-3-0-20a70416")
+	check.Equal(t, cv.Annotations[v1alpha1.AnnotationUndeployed], "manual")
 	check.Equal(t, cv.Finalizers, []string{v1alpha1.FinalizerComponentVersion})
 	check.Equal(t, cv.Labels, map[string]string{v1alpha1.LabelComponent: component, v1alpha1.LabelDigest: digest[7:70], v1alpha1.LabelLayer: "infrastructure", v1alpha1.LabelRegistry: "main"})
 	check.Equal(t, cv.Spec, v1alpha1.ComponentVersionSpec{
@@ -118,6 +122,36 @@ func TestUnchangedRegistryCostsNoWriteOrDownload(t *testing.T) {
 	f.restart()
 	f.runScan()
 	check.Equal(t, f.version("app:v1").Spec.Layer, "application")
+}
+
+// A new release reads every descriptor again, but must not follow a tag that has moved.
+func TestUpgradeKeepsDigests(t *testing.T) {
+	f := newFixture(t, registrytest.Options{})
+	pushImage := func(repository, content string) {
+		f.pushImage(repository, "1", ocm.Blob{MediaType: "application/json", Data: []byte("{}")}, ocm.Blob{MediaType: "text/plain", Data: []byte(content)})
+	}
+	pushImage("moved", "old")
+	d := registrytest.Component(domain + "app:v1")
+	d.Resources = []ocm.Resource{
+		{Name: "moved", Type: "ociImage", Access: ocm.Access{"type": "relativeOciReference", "reference": "moved:1"}},
+		{Name: "late", Type: "ociImage", Access: ocm.Access{"type": "relativeOciReference", "reference": "late:1"}},
+		{Name: "extra", Type: "blob", Access: ocm.Access{"type": "wget"}},
+	}
+	f.remote.Push(t, "", d)
+	f.scan("ResourceNotDeployed app:v1")
+	cv := f.version("app:v1")
+	catalogapitest.Update(t, f.client, cv, func() { // As the first release wrote it.
+		spec, err := json.Marshal(descriptorFields(cv.Spec))
+		check.OK(t, err)
+		sum := sha256.Sum256(fmt.Appendf(nil, `[1,{"Host":%q,"PlainHTTP":true,"Aliases":null,"RequireSignedLabels":false},%s,""]`, f.object.Spec.Hostname, spec))
+		cv.Annotations[v1alpha1.AnnotationScanRecord] = fmt.Sprintf(`{"component":%q,"checksum":"%.12x"}`, d.Name, sum)
+		delete(cv.Annotations, v1alpha1.AnnotationUndeployed)
+	})
+	pushImage("moved", "new")
+	pushImage("late", "new")
+	f.scan("ResourceNotDeployed app:v1")
+	check.Equal(t, f.version("app:v1").Spec, cv.Spec)
+	check.Equal(t, f.version("app:v1").Annotations[v1alpha1.AnnotationUndeployed], "extra")
 }
 
 func TestUpdateKeepsFieldsOfOtherWriters(t *testing.T) {

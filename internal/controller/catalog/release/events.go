@@ -18,7 +18,7 @@ func changes(stored, next *v1alpha1.Release, outcomes []*outcome) []event.Event 
 	for _, t := range stored.Status.Targets {
 		before[t.Target] = t
 	}
-	var events []event.Event
+	events := newNotices(stored, next)
 	for i, t := range next.Status.Targets {
 		o, old := outcomes[i], before[t.Target]
 		if o.progressing || len(t.Blocking) == 0 || slices.Equal(old.Blocking, t.Blocking) {

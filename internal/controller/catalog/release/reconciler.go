@@ -37,6 +37,8 @@ type Reconciler struct {
 	options  options.Options
 	statuses *reconciler.StatusWriter
 	events   event.Recorder
+
+	subscriptions *subscriptions
 	// timer measures requeue delays. Like the work queue, it ignores options.Clock.
 	timer clock.PassiveClock
 
@@ -88,6 +90,9 @@ func (r *Reconciler) sync(ctx context.Context, stored *v1alpha1.Release, m *memo
 	}
 
 	next := s.summarize(outcomes)
+	if err := r.reportNotices(ctx, s, next); err != nil {
+		return 0, err
+	}
 	if !equality.Semantic.DeepEqual(&stored.Status, &next.Status) {
 		if delay := m.writeDelay(&stored.Status, &next.Status, outcomes, now); delay > 0 {
 			return min(after, delay), nil

@@ -36,6 +36,7 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 		client: mgr.GetClient(), gate: Gate(mgr, o), options: o,
 		statuses: reconciler.NewStatusWriter(mgr.GetClient()), events: reconciler.Recorder(mgr, name),
 		timer: clock.RealClock{}, creating: cache.NewExpiring(), memos: map[catalog.Ref]*memo{},
+		subscriptions: &subscriptions{mgr: mgr, options: o},
 	}
 	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.Target{}, indexDeployed, deployedReleases); err != nil {
 		return fmt.Errorf("cannot index Targets by Release: %w", err)
@@ -58,5 +59,6 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 		Watches(&v1alpha1.Registry{}, r.watch(), specChanged).
 		Watches(&v1alpha1.RegistryBinding{}, r.watch(), specChanged).
 		Watches(&v1alpha1.ReferenceGrant{}, r.watch(), specChanged).
+		WatchesRawSource(r.subscriptions).
 		Complete(r)
 }

@@ -31,7 +31,7 @@ func (m mapper) mapDependencies() error {
 	references := m.stored.Descriptor.References
 	for i, key := range ocm.Keys(references) {
 		reference, owner := references[i], "reference "+key
-		d := Dependency{Name: key, Component: reference.ComponentName, Requirement: m.requirement(owner, reference), ClusterWide: m.clusterWide(owner, reference)}
+		d := Dependency{Name: key, Component: reference.ComponentName, Requirement: m.requirement(owner, reference), ClusterWide: m.flag(owner, reference.Labels, LabelClusterWide, false)}
 		if utf8.RuneCountInString(d.Requirement) > version.MaxRequirementLength {
 			return problem.New(problem.RejectedByAPI, "%s: the requirement exceeds the limit of %d characters", owner, version.MaxRequirementLength)
 		}
@@ -67,13 +67,4 @@ func (m mapper) requirement(owner string, reference ocm.Reference) string {
 		m.warnf(problem.ReferenceOutsideConstraint, "%s: version %s does not satisfy %q", owner, reference.Version, text)
 	}
 	return text
-}
-
-func (m mapper) clusterWide(owner string, reference ocm.Reference) bool {
-	value, ok := m.label(owner, reference.Labels, LabelClusterWide)
-	text := fmt.Sprint(value)
-	if ok && text != "true" && text != "false" {
-		m.warnf(problem.InvalidLabel, "%s: label %s must be true or false; using false", owner, LabelClusterWide)
-	}
-	return text == "true"
 }

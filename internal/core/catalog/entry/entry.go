@@ -47,6 +47,8 @@ type Entry struct {
 	Resources map[string]Resource
 	// Entrypoint is zero if the component deploys nothing of its own.
 	Entrypoint Entrypoint
+	// Undeployed has the sorted keys of the resources that may be meant to be installed, but are not.
+	Undeployed []string
 	// Unrenderable is the reason why the component must not be deployed, if any.
 	Unrenderable problem.Reason
 	Warnings     []*problem.Error
@@ -84,6 +86,7 @@ func New(stored *ocm.Stored, options Options) (*Entry, error) {
 	m.checkLabelNames()
 	e.Layer = m.layer()
 	m.mapResources()
+	m.excluded = m.optedOut()
 	m.linkValuesTemplates()
 	m.chooseEntrypoint()
 	return e, nil
@@ -101,6 +104,8 @@ type mapper struct {
 	stored  *ocm.Stored
 	options Options
 	keys    []string // Of the resources, in the descriptor's order.
+	// excluded is true for the key of a resource whose LabelDeploy is false.
+	excluded map[string]bool
 }
 
 func (m mapper) warnf(reason problem.Reason, format string, args ...any) {

@@ -70,7 +70,55 @@ func TestMisspelledAndMisplacedLabels(t *testing.T) {
 	check.Equal(t, e.Dependencies[0].Requirement, "1.0.0")
 	mapped(t, signed(LabelVersionConstraint, "^1"), problem.UnknownLabel)
 	mapped(t, "resources: [{name: app, type: ociImage, "+signed(LabelEntrypoint, "app")+"}]", problem.UnknownLabel)
-	mapped(t, signed("example.com/solar/other", "x"), "")
+	mapped(t, signed(LabelValuesFor, "app"), problem.UnknownLabel)
+	mapped(t, signed("ocm.software/solar/other", "x"), problem.UnknownLabel)
+	for _, name := range []string{"example.com/solar/other", "example.com/layer", "layer", "ocm.software/description", "opendefense.cloud/helm/chart-name"} {
+		mapped(t, signed(name, "x"), "")
+	}
+}
+
+func TestNearMissesOfLabels(t *testing.T) {
+	for _, name := range []string{
+		"opendefense.cloud/helm/value-for", "opendefence.cloud/helm/values-for", "opendefense.cloud/Helm/Values_For", "opendefense.cloud/values-for",
+		"ocm.software/solar/values-for", "solar.opendefense.cloud/valuesFor", "values-for",
+	} {
+		e := mapped(t, "resources: [{name: app, type: ociImage, "+signed(name, "app")+"}]", problem.UnknownLabel)
+		check.Want(t, e.Warnings[0], problem.UnknownLabel, "did you mean opendefense.cloud/helm/values-for?")
+	}
+	check.Want(t, mapped(t, signed("ocm.sofware/solar/layer", "x"), problem.UnknownLabel).Warnings[0], problem.UnknownLabel, "did you mean ocm.software/solar/layer?")
+}
+
+func TestUndeployedResources(t *testing.T) {
+	const (
+		chart     = "{name: chart, type: helmChart},"
+		manifests = "{name: extra, type: kubernetesManifest},"
+		inOCI     = "access: {type: ociArtifact, imageReference: r.example/a:1}},"
+	)
+	optOut := signed(LabelDeploy, "false") + "},"
+	for name, tc := range map[string]struct {
+		resources, labels, entrypoint string
+		want                          []string
+	}{
+		"blob":                     {"{name: extra, type: blob},", "", "", []string{"extra"}},
+		"directory and chart":      {"{name: tree, type: directoryTree}, {name: chart, type: ociArtifact, " + inOCI, "", "", []string{"chart", "tree"}},
+		"manifests beside a chart": {chart + manifests, "", "chart", []string{"extra"}},
+		"mistyped beside a chart":  {chart + "{name: extra, type: manifests, " + inOCI, "", "chart", []string{"extra"}},
+		"blob beside a chosen one": {chart + "{name: extra, type: blob},", signed(LabelEntrypoint, "chart"), "chart", []string{"extra"}},
+		"chosen by label":          {chart + manifests, signed(LabelEntrypoint, "chart"), "chart", nil},
+		"images and an SBOM":       {"{name: web, type: OCIImage, " + inOCI + "{name: bom, type: sbom},", "", "", nil},
+		"artifact of the workload": {chart + "{name: model, type: ociArtifact, " + inOCI, "", "chart", nil},
+		"opted out":                {"{name: extra, type: yaml, " + optOut, "", "", nil},
+		"opted out as a candidate": {manifests + "{name: chart, type: helmChart, " + optOut, "", "extra", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var warning problem.Reason
+			if tc.want != nil {
+				warning = problem.ResourceNotDeployed
+			}
+			e := mapped(t, "resources: ["+tc.resources+"], "+tc.labels, warning)
+			check.Equal(t, []any{e.Undeployed, e.Entrypoint.Resource, e.Unrenderable}, []any{tc.want, tc.entrypoint, problem.Reason("")})
+		})
+	}
 }
 
 // An unsigned label applies with a warning, unless a signed one exists or is required.
@@ -149,7 +197,7 @@ func TestResources(t *testing.T) {
 	} {
 		t.Run(access, func(t *testing.T) {
 			tc.want.Type = "application/vnd.example"
-			check.Equal(t, mapped(t, "resources: [{name: aa, type: application/vnd.example/v1, access: {"+access+"}}]", tc.warning).Resources["aa"], tc.want)
+			check.Equal(t, mapped(t, "resources: [{name: aa, type: application/vnd.example/v1, "+signed(LabelDeploy, "false")+", access: {"+access+"}}]", tc.warning).Resources["aa"], tc.want)
 		})
 	}
 }
@@ -169,18 +217,17 @@ func TestEntrypoint(t *testing.T) {
 		want              Entrypoint
 		unrenderable      problem.Reason
 	}{
-		"none":                    {resources: image},
-		"chart first":             {yaml + chart + template, "", Entrypoint{"app", Helm}, ""},
-		"manifests":               {yaml, "", Entrypoint{"config", Manifests}, ""},
-		"two charts":              {chart + second + yaml, "", Entrypoint{}, problem.AmbiguousEntrypoint},
-		"label":                   {chart + yaml, signed(LabelEntrypoint, "config"), Entrypoint{"config", Manifests}, ""},
-		"shared name":             {chart + second + image, signed(LabelEntrypoint, "app"), Entrypoint{"app-5c7cdc25", Helm}, ""},
-		"key":                     {chart + second + image, signed(LabelEntrypoint, "app-5c7cdc25"), Entrypoint{"app-5c7cdc25", Helm}, ""},
-		"unknown resource":        {chart, signed(LabelEntrypoint, "typo"), Entrypoint{}, problem.InvalidLabel},
-		"mistyped resource":       {"{name: app, type: kubernetesManifests},", "", Entrypoint{}, problem.NoEntrypoint},
-		"mistyped chart":          {"{name: app, type: helmchart},", "", Entrypoint{}, problem.NoEntrypoint},
-		"mistyped beside a chart": {chart + "{name: extra, type: manifests},", "", Entrypoint{"app", Helm}, ""},
-		"template without chart":  {template, "", Entrypoint{}, problem.InvalidValuesTemplate},
+		"none":                   {resources: image},
+		"chart":                  {chart + template, "", Entrypoint{"app", Helm}, ""},
+		"manifests":              {yaml, "", Entrypoint{"config", Manifests}, ""},
+		"two charts":             {chart + second + yaml, "", Entrypoint{}, problem.AmbiguousEntrypoint},
+		"label":                  {chart + yaml, signed(LabelEntrypoint, "config"), Entrypoint{"config", Manifests}, ""},
+		"shared name":            {chart + second + image, signed(LabelEntrypoint, "app"), Entrypoint{"app-5c7cdc25", Helm}, ""},
+		"key":                    {chart + second + image, signed(LabelEntrypoint, "app-5c7cdc25"), Entrypoint{"app-5c7cdc25", Helm}, ""},
+		"unknown resource":       {chart, signed(LabelEntrypoint, "typo"), Entrypoint{}, problem.InvalidLabel},
+		"mistyped resource":      {"{name: app, type: kubernetesManifests},", "", Entrypoint{}, problem.NoEntrypoint},
+		"mistyped chart":         {"{name: app, type: helmchart},", "", Entrypoint{}, problem.NoEntrypoint},
+		"template without chart": {template, "", Entrypoint{}, problem.InvalidValuesTemplate},
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := mapped(t, "resources: ["+tc.resources+"], "+tc.labels, tc.unrenderable)

@@ -28,12 +28,16 @@ type Entrypoint struct {
 // chooseEntrypoint selects the resource that LabelEntrypoint names, or else the Helm
 // chart, or else the manifests. An ambiguous choice prevents deployment.
 func (m mapper) chooseEntrypoint() {
-	candidates := m.candidates(Helm)
-	if len(candidates) == 0 {
-		candidates = m.candidates(Manifests)
+	eligible := func(types ...EntrypointType) []string {
+		return slices.DeleteFunc(m.candidates(types...), func(key string) bool { return m.excluded[key] })
 	}
-	if name, ok := m.label("component", m.stored.Descriptor.Labels, LabelEntrypoint); ok {
-		if candidates = m.named(name, m.candidates(Helm, Manifests)); len(candidates) == 0 {
+	candidates := eligible(Helm)
+	if len(candidates) == 0 {
+		candidates = eligible(Manifests)
+	}
+	name, chosen := m.label("component", m.stored.Descriptor.Labels, LabelEntrypoint)
+	if chosen {
+		if candidates = m.named(name, eligible(Helm, Manifests)); len(candidates) == 0 {
 			m.entry.MarkUnrenderable(problem.New(problem.InvalidLabel, "label %s must name a chart or a manifest resource", LabelEntrypoint))
 		}
 	}
@@ -45,6 +49,7 @@ func (m mapper) chooseEntrypoint() {
 	default:
 		m.entry.MarkUnrenderable(problem.New(problem.AmbiguousEntrypoint, "several resources can be deployed; set label %s to one of %s", LabelEntrypoint, strings.Join(candidates, ", ")))
 	}
+	m.warnOfUndeployed(chosen)
 }
 
 var deployableType = regexp.MustCompile(`(?i)^(helm|charts?|helm.?charts?|((kubernetes|k8s|kube).?)?manifests?|kubernetes|k8s|ya?ml)$`)
@@ -54,7 +59,7 @@ var deployableType = regexp.MustCompile(`(?i)^(helm|charts?|helm.?charts?|((kube
 // installed.
 func (m mapper) rejectMistypedResources() {
 	for _, key := range m.keys {
-		if r := m.source(key); m.entry.Unrenderable == "" && deployableType.MatchString(ocm.BaseType(r.Type)) {
+		if r := m.source(key); m.entry.Unrenderable == "" && !m.excluded[key] && deployableType.MatchString(ocm.BaseType(r.Type)) {
 			m.entry.MarkUnrenderable(problem.New(problem.NoEntrypoint, "resource %s: type %.100q cannot be deployed; use helmChart or kubernetesManifest", key, r.Type))
 		}
 	}

@@ -1,6 +1,7 @@
 package entry
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ const (
 	LabelEntrypoint        = "ocm.software/solar/entrypoint"
 	LabelClusterWide       = "ocm.software/solar/cluster-wide"
 	LabelVersionConstraint = "ocm.software/solar/version-constraint"
+	LabelDeploy            = "ocm.software/solar/deploy"
 	LabelValuesFor         = "opendefense.cloud/helm/values-for"
 )
 
@@ -24,9 +26,13 @@ const controlPrefix = "ocm.software/solar/"
 func (m mapper) checkLabelNames() {
 	check := func(owner string, labels []ocm.Label, known ...string) {
 		for _, l := range labels {
-			if strings.HasPrefix(l.Name, controlPrefix) && !slices.Contains(known, l.Name) {
-				m.warnf(problem.UnknownLabel, "%s: label %.200q has no effect; a component takes %s and %s, a reference %s and %s",
-					owner, l.Name, LabelLayer, LabelEntrypoint, LabelVersionConstraint, LabelClusterWide)
+			switch intended := intendedLabel(l.Name); {
+			case slices.Contains(known, l.Name):
+			case slices.Contains(known, intended):
+				m.warnf(problem.UnknownLabel, "%s: label %.200q has no effect; did you mean %s?", owner, l.Name, intended)
+			case intended != "" || strings.HasPrefix(l.Name, controlPrefix):
+				m.warnf(problem.UnknownLabel, "%s: label %.200q has no effect; a component takes %s and %s, a reference %s and %s, a resource %s and %s",
+					owner, l.Name, LabelLayer, LabelEntrypoint, LabelVersionConstraint, LabelClusterWide, LabelValuesFor, LabelDeploy)
 			}
 		}
 	}
@@ -36,7 +42,7 @@ func (m mapper) checkLabelNames() {
 		check("reference "+key, d.References[i].Labels, LabelVersionConstraint, LabelClusterWide)
 	}
 	for i, key := range m.keys {
-		check("resource "+key, d.Resources[i].Labels)
+		check("resource "+key, d.Resources[i].Labels, LabelValuesFor, LabelDeploy)
 	}
 }
 
@@ -56,6 +62,18 @@ func (m mapper) label(owner string, labels []ocm.Label, name string) (any, bool)
 	}
 	m.warnf(problem.UnsignedControlLabel, "%s: a signature would not cover label %s; set signing: true", owner, name)
 	return labels[i].Value, true
+}
+
+// flag returns the value of a control label that is true or false.
+func (m mapper) flag(owner string, labels []ocm.Label, name string, fallback bool) bool {
+	value, ok := m.label(owner, labels, name)
+	if text := fmt.Sprint(value); text == "true" || text == "false" {
+		return text == "true"
+	}
+	if ok {
+		m.warnf(problem.InvalidLabel, "%s: label %s must be true or false; using %t", owner, name, fallback)
+	}
+	return fallback
 }
 
 func labelIndex(labels []ocm.Label, name string) int {

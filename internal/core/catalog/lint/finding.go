@@ -46,6 +46,8 @@ const (
 	LockedPrerelease    Code = "L112" // a stable version locks a prerelease
 	NotAtDestination    Code = "L113" // the destination of --against lacks this version
 	UnknownLabel        Code = "L114" // a catalog label is misspelled or in the wrong place
+	NotDeployed         Code = "L115" // a resource that may hold something to install is not deployed
+	ContentConflict     Code = "L116" // two copies of a version differ
 	OfferingMismatch    Code = "L301" // an Offering's "requiredOfferings" and its component's dependencies disagree
 )
 
@@ -99,6 +101,8 @@ var (
 		problem.InvalidLabel:           InvalidSetting,
 		problem.InvalidValuesTemplate:  InvalidSetting,
 		problem.NoEntrypoint:           InvalidSetting,
+		problem.ResourceNotDeployed:    NotDeployed,
+		problem.ContentConflict:        ContentConflict,
 		problem.UnknownLabel:           UnknownLabel,
 		problem.UnsignedControlLabel:   UnsignedLabel,
 		problem.AmbiguousEntrypoint:    AmbiguousEntrypoint,

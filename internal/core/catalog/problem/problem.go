@@ -35,6 +35,7 @@ const (
 const (
 	AmbiguousEntrypoint        Reason = "AmbiguousEntrypoint"
 	BlobMissing                Reason = "BlobMissing"
+	ContentConflict            Reason = "ContentConflict"
 	CyclicDependency           Reason = "CyclicDependency"
 	InvalidAccess              Reason = "InvalidAccess"
 	InvalidLabel               Reason = "InvalidLabel"
@@ -43,6 +44,7 @@ const (
 	NoEntrypoint               Reason = "NoEntrypoint"
 	NonConformingReference     Reason = "NonConformingReference"
 	ReferenceOutsideConstraint Reason = "ReferenceOutsideConstraint"
+	ResourceNotDeployed        Reason = "ResourceNotDeployed"
 	UnknownLabel               Reason = "UnknownLabel"
 	UnsignedControlLabel       Reason = "UnsignedControlLabel"
 )
