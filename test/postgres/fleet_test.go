@@ -170,9 +170,22 @@ func TestFleet(t *testing.T) {
 		wantText(t, "AmbiguousCluster", run(3, "export --fleet --period 2027-01"))
 	})
 
+	t.Run("a rebuilt cluster", func(t *testing.T) {
+		// Its database is a copy, or is new and has a status from a backup.
+		const add = `INSERT INTO subscriptions (cluster_id, uid, compatibility_root, namespace, name, generation, content_hash, spec,
+			offering_namespace, offering_name, valid_from) VALUES ($1, $2, $3, 'acme', 'db', 1, 'x', '{}', 'acme', 'plan', now())`
+		const root, child, restored = "10000000-0000-4000-8000-000000000000", "20000000-0000-4000-8000-000000000000", "30000000-0000-4000-8000-000000000000"
+		for id, uids := range map[string][2]string{"copied": {child, ""}, "restored": {restored, root}} {
+			billingtest.AddCluster(t, eu.db, id, id+"-old").Exec(add, id, child, root)
+			billingtest.AddCluster(t, us.db, id, id+"-new").Exec(add, id, uids[0], uids[1])
+			wantText(t, "DuplicateCluster", run(3, "bill --fleet="+id))
+			run(0, "bill --fleet="+id+"@us")
+		}
+	})
+
 	t.Run("a missing part is an error", func(t *testing.T) {
 		euDB.Exec("DROP TABLE " + query(t, eu.db.DSN, "SELECT tableoid::regclass FROM subscription_charges ORDER BY window_start LIMIT 1"))
-		wantText(t, "eu-1: 2027-01", run(3, "bill --fleet --period 2027-01"))
+		wantText(t, "eu-1: 2027-01", run(3, "bill --fleet=eu-1,us-1 --period 2027-01"))
 
 		euDB.Exec("UPDATE finops_schema_migrations SET version = version + 1")
 		wantText(t, "use the same release", run(1, "bill --fleet"))
@@ -190,6 +203,6 @@ func TestFleet(t *testing.T) {
 			t.Errorf("the failed export left a file: %v", err)
 		}
 		run(0, "fleet remove us")
-		wantText(t, "cluster eu-1,eu-2\n", run(0, "bill --fleet"))
+		wantText(t, "cluster copied,eu-1,eu-2,restored\n", run(0, "bill --fleet"))
 	})
 }

@@ -30,6 +30,13 @@ SELECT cluster_id AS id, cluster_id AS name, $1::text AS server, coalesce(identi
   FROM cluster_ids
   FULL JOIN (SELECT cluster_id FROM subscriptions GROUP BY cluster_id) AS charged USING (cluster_id)`
 
+// A copy of a database has the same Subscription uids. A status that was restored into
+// an empty database has the uid of its original's root.
+const lineageSQL = `
+SELECT uid::text AS uid FROM (SELECT uid FROM subscriptions WHERE cluster_id = $1 GROUP BY uid) AS uids
+ UNION
+SELECT compatibility_root FROM subscriptions WHERE cluster_id = $1 AND compatibility_root <> '' GROUP BY compatibility_root`
+
 // A Cluster is the data of one CLUSTER_ID on one server.
 type Cluster struct {
 	Name     string `json:"name"` // The ID, or ID@SERVER if several servers have that ID.
@@ -101,7 +108,7 @@ func (s server) clusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
 // choose returns the clusters with the given IDs or ID@SERVER names, or all without names.
 // It returns report.ErrNotFound for an unknown name, and a *bill.RefusalError if two of the
 // clusters may hold the same charges.
-func choose(all []Cluster, names []string) ([]Cluster, error) {
+func choose(ctx context.Context, tx pgx.Tx, all []Cluster, names []string) ([]Cluster, error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(all, func(c Cluster) bool { return name == c.ID || name == c.qualifiedName() }) {
 			return nil, fmt.Errorf(`cluster %q %w; "kubectl finops fleet list" shows the names`, name, report.ErrNotFound)
@@ -110,13 +117,48 @@ func choose(all []Cluster, names []string) ([]Cluster, error) {
 	chosen := slices.DeleteFunc(slices.Clone(all), func(c Cluster) bool {
 		return len(names) > 0 && !slices.Contains(names, c.ID) && !slices.Contains(names, c.qualifiedName())
 	})
-	// A standby or a restored copy has the same identity. So has an earlier CLUSTER_ID.
+	related, err := shareSubscriptions(ctx, tx, chosen)
+	if err != nil {
+		return nil, err
+	}
+	// A standby or a restored copy has the same identity. So has an earlier CLUSTER_ID. A
+	// rebuilt cluster has a new one.
 	return chosen, refusePairs(chosen, ReasonDuplicateCluster, "may hold the same charges as %s; leave one of them out of --fleet", func(a, b Cluster) bool {
 		if a.Identity == "" || b.Identity == "" {
 			return a.ID == b.ID
 		}
-		return a.Identity == b.Identity
+		return a.Identity == b.Identity || related[[2]Cluster{a, b}]
 	})
+}
+
+// shareSubscriptions returns the pairs of clusters, in their given order, that have the
+// same ID and a Subscription in common.
+func shareSubscriptions(ctx context.Context, tx pgx.Tx, clusters []Cluster) (map[[2]Cluster]bool, error) {
+	related, holders := map[[2]Cluster]bool{}, map[[2]string]Cluster{}
+	for _, c := range clusters {
+		if !slices.ContainsFunc(clusters, func(other Cluster) bool { return other.ID == c.ID && other != c }) {
+			continue
+		}
+		uids, err := c.lineage(ctx, tx)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read server %q: %w", c.Server, withDetail(err))
+		}
+		for _, uid := range uids {
+			if earlier, found := holders[[2]string{c.ID, uid}]; found {
+				related[[2]Cluster{earlier, c}] = true
+			}
+			holders[[2]string{c.ID, uid}] = c
+		}
+	}
+	return related, nil
+}
+
+// lineage returns the uids of the cluster's Subscriptions and of their roots.
+func (c Cluster) lineage(ctx context.Context, tx pgx.Tx) ([]string, error) {
+	if err := (server{Name: c.Server}).use(ctx, tx); err != nil {
+		return nil, err
+	}
+	return postgres.All[string](ctx, tx, postgres.NewQuery("", lineageSQL, c.ID))
 }
 
 // refusePairs returns a *bill.RefusalError for each cluster that conflicts with an earlier

@@ -36,7 +36,7 @@ func (s Selection) read(ctx context.Context, read func(session) error) error {
 		if err != nil {
 			return err
 		}
-		chosen, err := choose(all, s.Names)
+		chosen, err := choose(ctx, tx, all, s.Names)
 		if err != nil {
 			return err
 		}

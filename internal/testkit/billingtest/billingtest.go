@@ -4,6 +4,7 @@ package billingtest
 import (
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,8 @@ import (
 // Cluster is the cluster id of New and Released, and the default of CLUSTER_ID.
 const Cluster = "default"
 
+const defaultIdentity = "test"
+
 // A DB is a migrated database for one test.
 type DB struct {
 	pgtest.DB
@@ -26,12 +29,14 @@ type DB struct {
 
 	t      testing.TB
 	lastID int64
+
+	uidPrefix uint32 // Keeps the uids of different clusters apart.
 }
 
 // New returns a database without Subscriptions.
 func New(t testing.TB) *DB {
 	t.Helper()
-	return AddCluster(t, pgtest.Database(t), Cluster, "test")
+	return AddCluster(t, pgtest.Database(t), Cluster, defaultIdentity)
 }
 
 // AddCluster claims a cluster ID in a migrated database, and returns a DB for its rows.
@@ -39,6 +44,9 @@ func AddCluster(t testing.TB, database pgtest.DB, id, identity string) *DB {
 	t.Helper()
 	db := wrap(t, database)
 	db.Store.ClusterID = id
+	if identity != defaultIdentity {
+		db.uidPrefix = crc32.ChecksumIEEE([]byte(identity))
+	}
 	db.Exec("INSERT INTO cluster_ids (cluster_id, identity) VALUES ($1, $2)", id, identity)
 	return db
 }
@@ -90,7 +98,7 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	db.t.Helper()
 	db.lastID++
 	s.VersionID = db.lastID
-	s.UID = cmp.Or(s.UID, fmt.Sprintf("00000000-0000-4000-8000-%012d", s.VersionID))
+	s.UID = cmp.Or(s.UID, fmt.Sprintf("%08x-0000-4000-8000-%012d", db.uidPrefix, s.VersionID))
 	s.Offering, s.ActivatedAt = cmp.Or(s.Offering, "catalogue/standard"), cmp.Or(s.ActivatedAt, At("2027-01"))
 	var deactivated, deleted *time.Time
 	if s.Released {
