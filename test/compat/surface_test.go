@@ -117,8 +117,17 @@ func report(t *testing.T, path string, differences []string) {
 	t.Helper()
 	compatible := readLines(t, "testdata/compatible.txt")
 	for _, d := range differences {
-		if !slices.Contains(compatible, d) {
+		if !slices.ContainsFunc(compatible, func(line string) bool { return excuses(line, d) }) {
 			t.Errorf("incompatible with %s (see test/compat/README.md):\n%s", path, d)
 		}
 	}
+}
+
+// excuses reports whether a line of compatible.txt is the difference, or a regular
+// expression that matches it.
+func excuses(line, difference string) bool {
+	if pattern, ok := strings.CutPrefix(line, "regexp: "); ok {
+		return regexp.MustCompile(pattern).MatchString(difference)
+	}
+	return line == difference
 }

@@ -78,6 +78,9 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 		return nil, err
 	}
 	want.Details.CloseOut = details.CloseOut // CloseOut depends on when the row was written and does not affect the amount.
+	if !recordsUsed(details) {               // Earlier releases did not record it.
+		want.Details = withoutUsed(want.Details)
+	}
 	if !reflect.DeepEqual(want.Details, details) {
 		wanted, err := json.Marshal(want.Details)
 		if err != nil {
@@ -86,6 +89,18 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 		differ("details", string(wanted), strings.Join(strings.Fields(string(got.Details)), ""))
 	}
 	return different, nil
+}
+
+func recordsUsed(d charge.Details) bool {
+	return d.Used != "" || slices.ContainsFunc(d.Books, func(b charge.BookShare) bool { return b.Used != "" })
+}
+
+func withoutUsed(d charge.Details) charge.Details {
+	d.Used, d.Books = "", slices.Clone(d.Books)
+	for i := range d.Books {
+		d.Books[i].Used = ""
+	}
+	return d
 }
 
 func detailsOf(row postgres.RecordedCharge) (charge.Details, error) {

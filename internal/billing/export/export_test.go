@@ -46,12 +46,12 @@ func TestReleasedDatabase(t *testing.T) {
 			}
 			wantEqual(t, "ContractedCost", row["ListCost"], row["ContractedCost"])
 			for column, cell := range row {
-				if strings.Contains(column, "Price") && cell != "" {
-					prices[cell[strings.LastIndex(cell, "/")+1:]] = true
+				if strings.Contains(column, "Price") && cell != "" && cell != row["SkuId"] {
+					prices[cell] = true
 				}
 			}
 		}
-		wantEqual(t, "prices", map[string]bool{"0.035650": true, "35650": true, "0.004400": true, "4400": true}, prices)
+		wantEqual(t, "prices", map[string]bool{"0.035650": true, "0.004400": true}, prices)
 	})
 
 	// February has 302.283557 so far, of which 0.047759 is provisional.
@@ -114,9 +114,28 @@ func TestSums(t *testing.T) {
 		"cpuHour|EUR|0.000003|5.000000000000|0.000014|default-000001|1",
 		"cpuHour|EUR|0.000005|0.500000000000|0.000003|default-000001|1",
 		"cpuHour|USD|0.000005|0.500000000000|0.000003|default-000002|1",
-		"ramGbHour|EUR|0.000003|0.100000000000|0.000000|default-000001|",
+		"ramGbHour|EUR|0.000003|0.100000000000|0.000000|default-000001|0",
 	}, project(exportRows(t, db, export.Request{Version: focus.V14}),
 		"SkuMeter", "BillingCurrency", "ListUnitPrice", "PricingQuantity", "BilledCost", "InvoiceId", "InvoiceDetailId"))
+}
+
+// On the basis Request, the charges of one price have requests of 4, 4, 1 and 2 and usage
+// of 1, 4, 0.25 and 3. Memory is used without a request.
+func TestConsumedQuantity(t *testing.T) {
+	db, web := oneSubscription(t)
+	cpu := func(hour, quantity, details string) billingtest.Charge {
+		return billingtest.Charge{Hour: at(hour), Meter: "cpuHour", Micros: 12, UnitPrice: 3, Quantity: quantity, Details: details}
+	}
+	db.Charge(web, cpu("2027-01-05T00", "4", `{"used": 1}`), cpu("2027-01-05T01", "4", ""),
+		cpu("2027-01-06T00", "2", `{"used": 3}`),
+		cpu("2027-01-06T01", "3", `{"books":[{"currency":"EUR","unitPriceMicros":3,"quantity":"1","used":0.25},{"currency":"EUR","unitPriceMicros":5,"quantity":"2"}]}`),
+		billingtest.Charge{Hour: at("2027-01-05T00"), Meter: "ramGbHour", UnitPrice: 3, Quantity: "0", Details: `{"used": 0.5}`})
+	wantEqual(t, "rows", []string{
+		"cpuHour|8.000000000000|5.000000000000",
+		"ramGbHour|0.000000000000|0.500000000000",
+		"cpuHour|3.000000000000|3.250000000000",
+		"cpuHour|2.000000000000|2.000000000000",
+	}, project(exportRows(t, db, export.Request{}), "SkuMeter", "PricingQuantity", "ConsumedQuantity"))
 }
 
 // A January charge that may still change (is provisional) when January is invoiced is

@@ -68,6 +68,7 @@ type resourceRow struct {
 	Record         []byte // Nil for a charge.
 	Version        int64
 	QuantityDigits string
+	UsedDigits     string
 }
 
 func (s *resourceRow) addTo(r *resource) error {
@@ -77,6 +78,9 @@ func (s *resourceRow) addTo(r *resource) error {
 	quantity, ok := new(big.Int).SetString(s.QuantityDigits, 10)
 	if !ok {
 		return fmt.Errorf("invalid quantity %q", s.QuantityDigits)
+	}
+	if s.Used, ok = new(big.Int).SetString(s.UsedDigits, 10); !ok {
+		return fmt.Errorf("invalid usage %q", s.UsedDigits)
 	}
 	s.Subscription, s.OfferingUID, s.Quantity = r.version(s.Version), uuid.UUID(s.Offering.Bytes).String(), quantity
 	r.charges = append(r.charges, s.Charge)

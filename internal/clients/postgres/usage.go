@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -119,7 +121,7 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 	type meterColumn struct {
 		meter.Definition
 
-		sum pgtype.Numeric
+		sum, used pgtype.Numeric
 	}
 	return iterate(func(visit func(*Usage) error) error {
 		var row struct {
@@ -129,6 +131,9 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 		}
 		var columns []*meterColumn
 		bind := func(c pgconn.FieldDescription) any {
+			if name, ok := strings.CutSuffix(c.Name, ".used"); ok { // It follows the meter's own column.
+				return &columns[slices.IndexFunc(columns, func(m *meterColumn) bool { return m.Name == meter.Name(name) })].used
+			}
 			if !meter.Known(meter.Name(c.Name)) {
 				return target(&row, c)
 			}
@@ -138,7 +143,11 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 		return scanRows(ctx, db, q.query(), bind, func() error {
 			row.Meters = row.Meters[:0]
 			for _, c := range columns {
-				row.Meters = append(row.Meters, charge.Usage{Meter: c.Name, BookID: row.BookID, Quantity: quotient(c.sum, row.ShareSeconds*c.SumPerUnit())})
+				u := charge.Usage{Meter: c.Name, BookID: row.BookID, Quantity: quotient(c.sum, row.ShareSeconds*c.SumPerUnit())}
+				if c.used.Valid {
+					u.Used = quotient(c.used, row.ShareSeconds*c.SumPerUnit())
+				}
+				row.Meters = append(row.Meters, u)
 			}
 			return visit(&row.Usage)
 		})

@@ -13,6 +13,8 @@ WITH billed AS NOT MATERIALIZED (
      CROSS JOIN LATERAL (
            SELECT subscription_uid AS uid, subscription_version_id, offering_version_id, charge_source, finalized,
                   currency, unit_price_micros, sum(amount_micros)::bigint AS amount_micros, sum(quantity) AS quantity,
+                  -- A hub can send a JSON path to the server, but not a key.
+                  sum(quantity - jsonb_path_query_first(details, '$.used')::numeric) AS unused,
                   min(window_start) AS first_hour, max(window_start) AS last_hour, bool_or(details @? '$.books') IS TRUE AS has_books
              FROM subscription_charges
             WHERE cluster_id = @cluster_id AND window_start >= start AND window_start < until
@@ -25,7 +27,7 @@ WITH billed AS NOT MATERIALIZED (
      -- The rare sum that has unbilled hours or several PriceBooks is replaced by its rows.
      CROSS JOIN LATERAL (SELECT s.has_books OR s.first_hour < b.first_hour OR s.last_hour > b.last_hour) AS test (replaced)
      CROSS JOIN LATERAL (
-           SELECT s.currency::text, s.amount_micros, s.quantity, s.unit_price_micros
+           SELECT s.currency::text, s.amount_micros, s.quantity, s.unit_price_micros, s.quantity - coalesce(s.unused, 0) AS used
             WHERE NOT replaced
             UNION ALL
            SELECT part.*
@@ -76,11 +78,12 @@ WITH billed AS NOT MATERIALIZED (
 SELECT CASE WHEN coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') <> 'XXX' THEN c.uid END AS uid, NULL AS record,
        c.subscription_version_id AS version, o.uid AS offering, c.start, c.charge_source AS meter,
        coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') AS currency, coalesce(c.unit_price_micros, 0) AS unit_price,
-       c.amount_micros AS amount, trunc(coalesce(c.quantity, 0) * 1e12)::text AS quantity_digits, NOT c.finalized AS provisional
+       c.amount_micros AS amount, trunc(coalesce(c.quantity, 0) * 1e12)::text AS quantity_digits,
+       trunc(coalesce(c.used, 0) * 1e12)::text AS used_digits, NOT c.finalized AS provisional
   FROM charges AS c
   JOIN offerings AS o ON o.cluster_id = @cluster_id AND o.id = c.offering_version_id
  WHERE (c.finalized OR @provisional::boolean) AND (c.currency <> 'XXX' OR c.amount_micros <> 0)
  UNION ALL
-SELECT uid, record::text, 0, NULL, NULL, '', '', 0, 0, '', false
+SELECT uid, record::text, 0, NULL, NULL, '', '', 0, 0, '', '', false
   FROM records
  ORDER BY 1 NULLS FIRST

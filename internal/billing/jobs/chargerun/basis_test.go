@@ -36,14 +36,14 @@ func TestBasis(t *testing.T) {
 	s.mustRun("2026-04-01T12:00:00Z")
 
 	got := s.queryStrings(`
-		SELECT concat_ws(' ', o.name, to_char(window_start AT TIME ZONE 'UTC', 'HH24'), trim_scale(quantity), amount_micros)
+		SELECT concat_ws(' ', o.name, to_char(window_start AT TIME ZONE 'UTC', 'HH24'), trim_scale(quantity), amount_micros, details ->> 'used')
 		  FROM subscription_charges AS c JOIN offerings AS o ON o.id = c.offering_version_id WHERE finalized
 		 UNION ALL
 		SELECT 'measured ' || trim_scale(measured) FROM usage_claims WHERE meter = 'cpuHour'
 		 ORDER BY 1`)
 	want := []string{
-		"max 10 3 3000", "max 11 1.5 1500", "measured 1.5", "measured 1.5",
-		"request 10 2 2000", "request 11 1.5 1500", "usage 10 1.5 1500", "usage 11 1.5 1500",
+		"max 10 3 3000 1.5", "max 11 1.5 1500", "measured 1.5", "measured 1.5",
+		"request 10 2 2000 1.5", "request 11 1.5 1500", "usage 10 1.5 1500", "usage 11 1.5 1500",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)

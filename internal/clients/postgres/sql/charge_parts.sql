@@ -3,7 +3,8 @@
 --
 -- A charge that several PriceBooks priced has one part per PriceBook: quantity times price, rounded down, with the rest
 -- in the last. Any other charge is its own only part. The code XXX means no currency.
-SELECT nullif(c.currency, 'XXX')::text AS currency, c.amount_micros, c.quantity, c.unit_price_micros
+SELECT nullif(c.currency, 'XXX')::text AS currency, c.amount_micros, c.quantity, c.unit_price_micros,
+       coalesce((c.details ->> 'used')::numeric, c.quantity) AS used
  WHERE c.details -> 'books' IS NULL
 UNION ALL
 SELECT nullif(nullif(book.currency, ''), 'XXX'),
@@ -11,7 +12,7 @@ SELECT nullif(nullif(book.currency, ''), 'XXX'),
         + CASE WHEN book.position = count(*) OVER ()
                THEN c.amount_micros - sum(floor(book.quantity * book.price)) OVER ()
                ELSE 0 END)::bigint,
-       book.quantity, book.price
-  FROM ROWS FROM (jsonb_to_recordset(c.details -> 'books') AS (currency text, quantity numeric, "unitPriceMicros" bigint))
-       WITH ORDINALITY AS book (currency, quantity, price, position)
+       book.quantity, book.price, coalesce(book.used, book.quantity)
+  FROM ROWS FROM (jsonb_to_recordset(c.details -> 'books') AS (currency text, quantity numeric, "unitPriceMicros" bigint, used numeric))
+       WITH ORDINALITY AS book (currency, quantity, price, used, position)
  WHERE c.details -> 'books' IS NOT NULL

@@ -3,7 +3,7 @@
 -- share_seconds: if 600 of a row's 3600 seconds are billable, it is multiplied by 600 and share_seconds is 3600.
 --
 -- The basis is applied to each row before summing; it must agree with charge.Accumulator.Add. greatest ignores NULL, so
--- a missing request falls back to the usage for Max too.
+-- a missing request falls back to the usage for Max too. METER.used is the usage of a meter that has another basis.
 --
 -- For hours not counted yet it also sums all claimed (-1) and unclaimed (-2) rows, always by usage. OpenCost's
 -- reserved namespaces count only if they are claimed.
@@ -37,7 +37,8 @@ SELECT subscription AS subscription_index,
        sum(gpu_usage_avg * span)       AS "gpuHour",
        sum(ram_bytes_usage_avg * span) AS "ramGbHour",
        sum(pv_byte_hours)              AS "pvGbHour",
-       sum(network_bytes)              AS "networkGb"
+       sum(network_bytes)              AS "networkGb",
+       NULL::numeric AS "cpuHour.used", NULL::numeric AS "gpuHour.used", NULL::numeric AS "ramGbHour.used"
   FROM counted
  GROUP BY subscription, hour, pricebook_id
  UNION ALL
@@ -55,7 +56,10 @@ SELECT subscription,
                           WHEN 'Max' THEN greatest(ram_bytes_request_avg, ram_bytes_usage_avg)
                           ELSE ram_bytes_usage_avg END * (whole * weight)) AS "ramGbHour",
        sum(pv_byte_hours * weight) AS "pvGbHour",
-       sum(network_bytes * weight) AS "networkGb"
+       sum(network_bytes * weight) AS "networkGb",
+       sum(cpu.used) FILTER (WHERE cpu_basis IN ('Request', 'Max')),
+       sum(gpu_usage_avg * (whole * weight)) FILTER (WHERE gpu_basis IN ('Request', 'Max')),
+       sum(ram_bytes_usage_avg * (whole * weight)) FILTER (WHERE ram_basis IN ('Request', 'Max'))
   FROM billable
  CROSS JOIN LATERAL (SELECT CASE WHEN span = whole THEN 1 ELSE span END) AS part (weight)
  -- A request is averaged over the row's own interval, even if the usage is averaged over the hour.

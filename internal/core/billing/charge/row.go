@@ -2,6 +2,7 @@ package charge
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math/big"
 	"slices"
@@ -35,13 +36,17 @@ type Details struct {
 	// CloseOut marks a row that was written in advance by [Calculator.CloseOut].
 	CloseOut bool `json:"closeOut,omitempty"`
 
+	// Used is the measured usage of a row whose quantity is on another basis and differs
+	// from it. A row with Books has it there. Earlier releases did not record it.
+	Used json.Number `json:"used,omitempty"`
+
 	// Books is the breakdown of a row that was priced by several PriceBooks.
 	Books []BookShare `json:"books,omitempty"`
 }
 
 // IsZero reports whether no detail is set.
 func (d Details) IsZero() bool {
-	return d.ProratedSeconds == 0 && !d.CloseOut && len(d.Books) == 0
+	return d.ProratedSeconds == 0 && !d.CloseOut && d.Used == "" && len(d.Books) == 0
 }
 
 // A BookShare is the part of a usage row that one PriceBook priced.
@@ -50,6 +55,8 @@ type BookShare struct {
 	Currency        string `json:"currency"`
 	UnitPriceMicros int64  `json:"unitPriceMicros"`
 	Quantity        string `json:"quantity"`
+
+	Used json.Number `json:"used,omitempty"` // See [Details].
 }
 
 // QuantityDigits is the number of decimal places of a stored quantity. Stored
@@ -144,7 +151,7 @@ func (m Meter) row(window time.Time, usage []Usage, books PriceBooks) (Row, bool
 		}
 		quantity.Add(quantity, u.Quantity)
 		amount.Add(amount, new(big.Rat).Mul(u.Quantity, new(big.Rat).SetInt64(int64(price))))
-		parts = mergePart(parts, part{book: book, price: price, quantity: u.Quantity})
+		parts = mergePart(parts, part{book: book, price: price, quantity: u.Quantity, used: cmp.Or(u.Used, u.Quantity)})
 	}
 	if len(parts) == 0 {
 		return Row{}, false, nil
@@ -164,6 +171,15 @@ type part struct {
 	book     PriceBook
 	price    money.Micros
 	quantity *big.Rat
+	used     *big.Rat
+}
+
+// usedDetail returns the value of Details.Used for the part.
+func (p part) usedDetail() json.Number {
+	if p.used == p.quantity || p.used.Cmp(p.quantity) == 0 {
+		return ""
+	}
+	return json.Number(FormatQuantity(p.used))
 }
 
 // mergePart adds p to the part with the same PriceBook, or appends it.
@@ -171,6 +187,7 @@ func mergePart(parts []part, p part) []part {
 	for i := range parts {
 		if parts[i].book.ID == p.book.ID {
 			parts[i].quantity = new(big.Rat).Add(parts[i].quantity, p.quantity)
+			parts[i].used = new(big.Rat).Add(parts[i].used, p.used)
 			return parts
 		}
 	}
@@ -184,6 +201,7 @@ func (r *Row) attribute(parts []part) {
 	first := parts[0]
 	r.BookID, r.Currency, r.UnitPrice = first.book.ID, first.book.Currency, &first.price
 	if len(parts) == 1 {
+		r.Details.Used = first.usedDetail()
 		return
 	}
 
@@ -200,6 +218,7 @@ func (r *Row) attribute(parts []part) {
 			Currency:        p.book.Currency,
 			UnitPriceMicros: int64(p.price),
 			Quantity:        FormatQuantity(p.quantity),
+			Used:            p.usedDetail(),
 		})
 	}
 }

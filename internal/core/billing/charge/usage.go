@@ -15,6 +15,9 @@ type Usage struct {
 	Meter    meter.Name
 	BookID   int64 // Zero without a PriceBook.
 	Quantity *big.Rat
+
+	// Used is the measured usage of a meter with another basis, or nil.
+	Used *big.Rat
 }
 
 // Unrated returns the meters that have usage without a rate. That usage is

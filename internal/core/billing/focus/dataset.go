@@ -47,14 +47,14 @@ func (d *Dataset) Charge(c *Charge) Row {
 	r[fieldPricingUnit] = meter.Lookup(c.Meter).Unit
 	r[fieldSkuID] = c.OfferingUID + "/" + string(c.Meter)
 	r[fieldSkuMeter] = string(c.Meter)
-	r[fieldSkuPriceID] = r[fieldSkuID] + "/" + c.Currency + "/" + strconv.FormatInt(int64(c.UnitPrice), 10)
+	r[fieldSkuPriceID] = r[fieldSkuID] // FOCUS requires it to survive a change of price or currency.
 	r[fieldProvisional] = strconv.FormatBool(c.Provisional)
 	if c.Meter == meter.Subscription {
 		r[fieldFrequency] = "Recurring"
 		return r
 	}
 	r[fieldFrequency] = "Usage-Based"
-	r[fieldConsumedQuantity], r[fieldConsumedUnit] = r[fieldPricingQuantity], r[fieldPricingUnit]
+	r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(c.used(), quantityScale), r[fieldPricingUnit]
 	return r
 }
 
@@ -114,7 +114,7 @@ func (d *Dataset) row(e *Entry) Row {
 	}
 	r[fieldCost], r[fieldCurrency] = formatMicros(e.Amount), e.Currency
 	r[fieldInvoiceID] = e.Statement
-	if e.Line != 0 {
+	if e.Statement != "" { // FOCUS requires an ID with every invoice. Lines start at 1, so 0 stands for free usage.
 		r[fieldInvoiceLine] = strconv.Itoa(e.Line)
 	}
 	return r

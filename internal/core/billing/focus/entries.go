@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
@@ -59,7 +60,7 @@ func (d *Dataset) Rows(e Entries) iter.Seq[*Row] {
 }
 
 // Sum sorts one Subscription's charges in place, adds up those that belong in one
-// row, and drops sums with neither an amount nor a quantity. The result does not
+// row, and drops sums without an amount, a quantity or usage. The result does not
 // depend on the order of the input. Sum fails if an amount overflows.
 func Sum(charges []Charge) (sums []Charge, err error) {
 	slices.SortFunc(charges, compareCharges)
@@ -70,12 +71,15 @@ func Sum(charges []Charge) (sums []Charge, err error) {
 			continue
 		}
 		last := &sums[len(sums)-1]
+		last.Used = new(big.Int).Add(last.used(), charges[i].used())
 		last.Quantity = new(big.Int).Add(last.Quantity, charges[i].Quantity)
 		if last.Amount, err = money.Sum(last.Amount, charges[i].Amount); err != nil {
 			return nil, err
 		}
 	}
-	return slices.DeleteFunc(sums, func(c Charge) bool { return c.Amount == 0 && c.pricingQuantity().Sign() == 0 }), nil
+	return slices.DeleteFunc(sums, func(c Charge) bool {
+		return c.Amount == 0 && c.pricingQuantity().Sign() == 0 && (c.Meter == meter.Subscription || c.used().Sign() == 0)
+	}), nil
 }
 
 func compareCharges(a, b Charge) int {

@@ -59,7 +59,7 @@ func TestRows(t *testing.T) {
 		// 1.875 core hours at 0.03565; the charge is floored to the micro.
 		"Usage": {d.Charge(&Charge{Entry: entry(february, "cpuHour", 66_843), OfferingUID: "o1", UnitPrice: 35_650, Quantity: big.NewInt(1.875e12)}), values{
 			"PricingQuantity": "1.875000000000", "ListUnitPrice": "0.035650", "ListCost": "0.066843750000000000", "BilledCost": "0.066843",
-			"ConsumedUnit": "Core-Hours", "ChargeCategory": "Usage", "ChargeClass": "", "SkuPriceId": "o1/cpuHour/EUR/35650", "BillingAccountId": "prod/acme/n1",
+			"ConsumedUnit": "Core-Hours", "ChargeCategory": "Usage", "ChargeClass": "", "SkuPriceId": "o1/cpuHour", "BillingAccountId": "prod/acme/n1",
 			"Tags": `{"app":"x","team":"a&b"}`, "InvoiceDetailId": "3", "HostProviderName": "Platform", "BillingPeriodEnd": "2027-03-01T00:00:00Z",
 		}},
 		// 40 minutes of an hourly fee of 0.40.

@@ -1,6 +1,7 @@
 package focus
 
 import (
+	"cmp"
 	"encoding/json"
 	"math/big"
 	"strings"
@@ -44,6 +45,7 @@ type Entry struct {
 	Amount       money.Micros
 
 	// Statement and Line locate the entry on an issued monthly invoice, or are zero.
+	// Usage that costs nothing has no line.
 	Statement string
 	Line      int
 }
@@ -57,8 +59,11 @@ type Charge struct {
 	Basis       pricing.Basis
 	UnitPrice   money.Micros // Includes the Offering's margin.
 	Quantity    *big.Int     // In 10^-12 of the meter's unit; ticks for a fee.
+	Used        *big.Int     // The measured usage, which differs from Quantity on another basis. Nil means Quantity.
 	Provisional bool
 }
+
+func (c *Charge) used() *big.Int { return cmp.Or(c.Used, c.Quantity) }
 
 // An Adjustment is a credit or a correction. Its meter is optional.
 type Adjustment struct {
