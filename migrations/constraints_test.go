@@ -43,6 +43,7 @@ var validRows = map[string]record{
 		"cpu_core_usage_avg": 0.5, "ram_bytes_usage_avg": 1, "gpu_count": 0, "gpu_usage_avg": 0, "pv_byte_hours": 0,
 		"network_transfer_bytes": 0, "network_receive_bytes": 0,
 	},
+	"restore_evidence": {"cluster_id": "blue", "uid": uid, "original_uid": uid, "kind": "label"},
 	"subscription_restores": {
 		"cluster_id": "default", "uid": "00000000-0000-4000-8000-0000000000ff", "original_uid": uid, "restored_at": "2026-11-10T10:00:00Z",
 	},
@@ -138,6 +139,7 @@ var violations = map[string][]violation{
 		{"", "offerings", record{"id": 0}},
 		{"", "subscriptions", record{"id": -1}},
 	},
+	"evidence_is_known":   {{"", "restore_evidence", record{"kind": "name"}}},
 	"restored_uid_is_new": {{"A record cannot continue itself.", "subscription_restores", record{"uid": uid}}},
 	"cluster_is_named": {
 		{"Every row belongs to a cluster.", "pricebooks", record{"cluster_id": ""}},
@@ -151,6 +153,7 @@ var violations = map[string][]violation{
 		{"", "subscription_watermarks", record{"cluster_id": ""}},
 		{"", "charge_runs", record{"cluster_id": ""}},
 		{"", "cluster_ids", record{"cluster_id": ""}},
+		{"", "restore_evidence", record{"cluster_id": ""}},
 		{"", "subscription_restores", record{"cluster_id": ""}},
 	},
 	"cluster_is_known": {{"A claim requires an identity.", "cluster_ids", record{"identity": ""}}},

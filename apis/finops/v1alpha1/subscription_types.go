@@ -13,6 +13,11 @@ const SubscriptionFinalizer = "subscriptions.finops.stakater.com/finalizer"
 // until its target is ready. By default the target only has to exist.
 const AnnotationTargetGate = "finops.stakater.com/target-gate"
 
+// AnnotationRestoredFrom on a Subscription is the uid of an earlier Subscription in a
+// namespace of the same name. It confirms that a recreated namespace has the same
+// owner, so that it keeps its account and its billing history.
+const AnnotationRestoredFrom = "finops.stakater.com/restored-from"
+
 // SubscriptionSpec is the desired state of a Subscription.
 // +kubebuilder:validation:XValidation:rule="self.offeringRef == oldSelf.offeringRef",message="offeringRef is immutable; create a new Subscription instead"
 // +kubebuilder:validation:XValidation:rule="has(self.parent) == has(oldSelf.parent) && (!has(self.parent) || self.parent == oldSelf.parent)",message="parent is immutable; create a new Subscription instead"

@@ -82,3 +82,53 @@ func TestReusedNamespaceName(t *testing.T) {
 		}
 	}
 }
+
+// Namespace acme had another owner, and has been restored twice since. The Subscription
+// "added" was created after the first restore, and is the only one that the second restored.
+func TestRestoredNamespaceIsOneAccount(t *testing.T) {
+	const stranger, first, second, current = "10000000-0000-4000-8000-000000000000", "40000000-0000-4000-8000-000000000000",
+		"20000000-0000-4000-8000-000000000000", "30000000-0000-4000-8000-000000000000"
+	db := billingtest.New(t)
+	const bind = "INSERT INTO subscription_namespaces (cluster_id, namespace_uid, subscription_uid) VALUES ('default', $1, "
+	for _, each := range []struct {
+		name, namespaceUID, restoredInto string
+		micros                           int64
+	}{
+		{"hidden", stranger, "", 777_000_000},
+		{"never-restored", first, "", 1_000_000},
+		{"restored", first, second, 2_000_000},
+		{"added", second, current, 4_000_000},
+		{"new", current, "", 8_000_000},
+	} {
+		s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: each.name})
+		db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01"), Micros: each.micros}, billingtest.Charge{Hour: billingtest.At("2027-02"), Micros: each.micros})
+		db.Watermark(s, billingtest.At("2027-02"))
+		db.Exec(bind+"$2)", each.namespaceUID, s.UID)
+		if each.restoredInto != "" {
+			db.Exec(bind+"md5($2)::uuid)", each.restoredInto, s.Name)
+			db.Exec("INSERT INTO restore_evidence (cluster_id, uid, original_uid, kind) VALUES ('default', md5($1)::uuid, $2, 'label')", s.Name, s.UID)
+		}
+	}
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
+		t.Fatal(err)
+	}
+	h := handlerOf(db.Store)
+	h.Admit = func(context.Context, Route) (report.Scope, func(), error) {
+		return report.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{current}}, func() {}, nil
+	}
+	for path, want := range map[string]struct {
+		text  string
+		count int
+	}{
+		"bills?period=2027-01":             {`"total":{"EUR":"15000000"}`, 1},
+		"statements":                       {`"number":`, 1},
+		"statements?number=default-000002": {`"total":"15.00"`, 1},
+		"exports?period=2027-01":           {"default/acme/" + first, 4},
+		"exports?period=2027-02":           {"default/acme/" + first, 4},
+	} {
+		body := call(t.Context(), h, http.MethodGet, "namespaces/acme/"+path).Body.String()
+		if strings.Count(body, want.text) != want.count || strings.Contains(body, "hidden") || strings.Contains(body, "777") {
+			t.Errorf("%s: want %s %d times and nothing hidden, got %s", path, want.text, want.count, body)
+		}
+	}
+}

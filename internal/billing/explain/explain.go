@@ -158,7 +158,8 @@ func usageOf(steps *audit.UsageSteps, scope report.Scope) *Usage {
 	for i, l := range steps.Lines {
 		amount, _ := money.Floor(l.Amount) // It fits, because the sum of all lines does.
 		a := Allocation{From: l.Start, To: l.End, BillableSeconds: l.SpanSeconds, Quantity: charge.FormatQuantity(l.Quantity), Amount: bill.Micros(amount)}
-		if scope.All() || slices.Contains(scope.Namespaces, l.Namespace) {
+		// A workload outside the active period may be that of an earlier namespace of this name.
+		if scope.All() || slices.Contains(scope.Namespaces, l.Namespace) && (l.SpanSeconds > 0 || scope.NamespaceUIDs == nil) {
 			a.Workload = &l.Name
 		}
 		if steps.Meter.Basis != pricing.BasisUsage {

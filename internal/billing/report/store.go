@@ -34,7 +34,7 @@ type Store struct {
 type Scope struct {
 	Namespaces []string
 	// NamespaceUIDs, if set, are the current uids of Namespaces. They exclude earlier
-	// namespaces of the same names, which may have belonged to other tenants.
+	// namespaces of the same names, unless a restore shows that they had the same owner.
 	NamespaceUIDs []string
 }
 

@@ -23,11 +23,9 @@ func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error
 		return directory{}, err
 	}
 	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}}
-	bound, err := query[struct{ SubscriptionUID, NamespaceUID string }](ctx, snap, "the namespace uids",
-		"SELECT subscription_uid::text, namespace_uid::text FROM subscription_namespaces WHERE cluster_id = @cluster_id",
-		nil)
+	bound, err := query[struct{ UID, AccountUID string }](ctx, snap, "the accounts", sqlFile("accounts"), nil)
 	for _, b := range bound {
-		d.namespaceUIDs[b.SubscriptionUID] = statement.Optional(b.NamespaceUID)
+		d.namespaceUIDs[b.UID] = statement.Optional(b.AccountUID)
 	}
 	return d, err
 }

@@ -54,6 +54,10 @@ type LatestSubscription struct {
 	RestoredUID      string
 	RestoredAt       *time.Time
 	RestoreCompleted bool
+
+	// RestoreLacksEvidence means that the restored object is in a recreated namespace,
+	// and has no evidence of its own that it comes from a backup.
+	RestoreLacksEvidence bool
 }
 
 // LatestSubscriptions returns the cluster's existing Subscriptions and their deleted

@@ -28,20 +28,65 @@ type RestoreCandidate struct {
 	ParentName        string    `json:"parent_name"`
 	ActivatedAt       time.Time `json:"activated_at,omitzero"`
 	DeactivatedAt     time.Time `json:"deactivated_at,omitzero"`
+
+	// Labelled (by a backup tool), RestoredFrom (the uid in an annotation) and a recorded
+	// ActivatedAt are evidence of a restore. Only the platform may set them.
+	Labelled     bool   `json:"labelled"`
+	RestoredFrom string `json:"restored_from"`
+
+	// The object's namespace, if the caller can read it. Its creation is on the billing clock.
+	NamespaceUID       string    `json:"namespace_uid,omitempty"`
+	NamespaceCreatedAt time.Time `json:"namespace_created_at,omitzero"`
 }
 
+// An Ownership tells whether a candidate and the record with its name belong to one account.
+type Ownership string
+
+// The account is the same if the namespace is, or if there is evidence of a restore.
+// Otherwise the namespace's name may have a new owner.
+const (
+	SameAccount    Ownership = "Same"
+	OtherAccount   Ownership = "Other"
+	UnknownAccount Ownership = "Unknown" // The candidate's namespace uid is neither given nor recorded.
+)
+
+// An Adoption is the result of matching a candidate.
+type Adoption struct {
+	// LatestSubscription is the newest version of the record that the candidate continues,
+	// or zero. Earlier releases also linked candidates to records of another account.
+	LatestSubscription
+
+	// Ownership is empty if no record matches.
+	Ownership Ownership
+
+	// UnknownOrigin means that RestoredFrom names no other Subscription of the namespace.
+	UnknownOrigin bool
+}
+
+// Linked reports whether the candidate continues a record.
+func (a Adoption) Linked() bool { return a.RestoredAt != nil }
+
+func (a Adoption) needsLink() bool { return !a.Linked() && a.Ownership == SameAccount }
+
 // AdoptSubscriptions links each candidate that was restored under a new uid to the
-// record it continues, and returns the newest version of those records by the
-// candidate's uid. A record matches if it has the same name, Offering and parent,
-// and either has no deactivation or has the candidate's activation time.
+// record it continues, and returns the results by the candidate's uid. A record matches
+// if it has the same name, Offering and parent, and either has the candidate's activation
+// time, or has no deactivation and the same account.
 //
-// It is idempotent. If there is no new link it costs one read-only statement, and
-// none without candidates.
+// It also stores evidence of a restore, which joins the accounts of the two namespaces
+// even if it comes too late for a link.
+//
+// It is idempotent. If there is no new link it costs at most two statements, and none
+// without candidates.
 func AdoptSubscriptions(
 	ctx context.Context, pool *pgxpool.Pool, clusterID string, at time.Time, candidates []RestoreCandidate,
-) (map[string]LatestSubscription, error) {
-	matches, err := matchRestores(ctx, pool, clusterID, candidates)
-	if err == nil && slices.ContainsFunc(matches, func(m LatestSubscription) bool { return m.RestoredAt == nil }) {
+) (map[string]Adoption, error) {
+	var matches []Adoption
+	unknown, err := queryCandidates[string](ctx, pool, sqlFile("add_restore_evidence"), clusterID, withEvidence(candidates))
+	if err == nil {
+		matches, err = matchRestores(ctx, pool, clusterID, candidates)
+	}
+	if err == nil && slices.ContainsFunc(matches, Adoption.needsLink) {
 		// Read committed, so that the second match sees what the lock's previous holder wrote.
 		err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
 			matches, err = addRestores(ctx, tx, clusterID, at, candidates)
@@ -51,14 +96,31 @@ func AdoptSubscriptions(
 	if err != nil {
 		return nil, fmt.Errorf("cannot check whether %d subscriptions were restored: %w", len(candidates), err)
 	}
-	adopted := make(map[string]LatestSubscription, len(matches))
-	for i := range matches {
-		adopted[matches[i].RestoredUID] = matches[i]
+	results := make(map[string]Adoption, len(matches))
+	for _, m := range matches {
+		if results[m.RestoredUID] = m; !m.Linked() {
+			results[m.RestoredUID] = Adoption{Ownership: m.Ownership}
+		}
 	}
-	return adopted, nil
+	for _, uid := range unknown {
+		result := results[uid]
+		result.UnknownOrigin = true
+		results[uid] = result
+	}
+	return results, nil
 }
 
-func matchRestores(ctx context.Context, db DB, clusterID string, candidates []RestoreCandidate) ([]LatestSubscription, error) {
+func withEvidence(candidates []RestoreCandidate) []RestoreCandidate {
+	return slices.DeleteFunc(slices.Clone(candidates), func(c RestoreCandidate) bool {
+		return !c.Labelled && c.RestoredFrom == "" && c.ActivatedAt.IsZero()
+	})
+}
+
+func matchRestores(ctx context.Context, db DB, clusterID string, candidates []RestoreCandidate) ([]Adoption, error) {
+	return queryCandidates[Adoption](ctx, db, sqlFile("match_restores"), clusterID, candidates)
+}
+
+func queryCandidates[T any](ctx context.Context, db DB, sql, clusterID string, candidates []RestoreCandidate) ([]T, error) {
 	if len(candidates) == 0 {
 		return nil, nil
 	}
@@ -69,11 +131,11 @@ func matchRestores(ctx context.Context, db DB, clusterID string, candidates []Re
 	if document, err = replaceNULsInJSON(document); err != nil {
 		return nil, err
 	}
-	return All[LatestSubscription](ctx, db, NewQuery("", sqlFile("match_restores"), pgx.StrictNamedArgs{"cluster_id": clusterID, "candidates": document}))
+	return All[T](ctx, db, NewQuery("", sql, pgx.StrictNamedArgs{"cluster_id": clusterID, "candidates": document}))
 }
 
 // addRestores matches the candidates under the lock and stores the new links.
-func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, candidates []RestoreCandidate) ([]LatestSubscription, error) {
+func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, candidates []RestoreCandidate) ([]Adoption, error) {
 	if err := LockRestores(ctx, tx, clusterID); err != nil {
 		return nil, err
 	}
@@ -88,7 +150,7 @@ func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, can
 	var uids, originals []string
 	var activations []*time.Time
 	for i := range matches {
-		if m := &matches[i]; m.RestoredAt == nil {
+		if m := &matches[i]; m.needsLink() {
 			m.RestoredAt = &at
 			uids, originals = append(uids, m.RestoredUID), append(originals, m.UID)
 			activations = append(activations, activatedAt[m.RestoredUID])

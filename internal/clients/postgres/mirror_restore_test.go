@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -140,7 +141,7 @@ func TestAdoptWaitsForSettlement(t *testing.T) {
 	}
 	storeInOrder(t, tx, cluster, webRecord(uidA, 1, 2))
 
-	var adopted map[string]postgres.LatestSubscription
+	var adopted map[string]postgres.Adoption
 	done := make(chan error, 1)
 	go func() {
 		var err error
@@ -159,4 +160,92 @@ func TestAdoptWaitsForSettlement(t *testing.T) {
 	if err := <-done; err != nil || len(adopted) != 0 {
 		t.Errorf("a settled record was adopted: %+v, %v", adopted, err)
 	}
+}
+
+// Namespace team-a has had up to three uids. The candidate uidD is in the last.
+func TestAdoptAcrossNamespaces(t *testing.T) {
+	const first, second, current = "10000000-0000-4000-8000-000000000000", "20000000-0000-4000-8000-000000000000", "30000000-0000-4000-8000-000000000000"
+	type (
+		records   = []postgres.Subscription
+		candidate = postgres.RestoreCandidate
+	)
+	in := func(namespaceUID string, s postgres.Subscription) postgres.Subscription {
+		s.NamespaceUID = namespaceUID
+		return s
+	}
+	open, unbound := in(first, webRecord(uidA, 1, 0)), webRecord(uidA, 1, 0)
+	elsewhere, sibling := in(second, subscription(uidB, "web")), in(first, subscription(uidB, "db"))
+	elsewhere.Namespace = "team-b"
+	bare := func(*candidate) {}
+	labelled := func(c *candidate) { c.Labelled = true }
+	withStatus := func(c *candidate) { c.ActivatedAt = restoreHour(1) }
+	from := func(uid string) func(*candidate) { return func(c *candidate) { c.RestoredFrom = uid } }
+
+	db := pgtest.Database(t)
+	for name, tc := range map[string]struct {
+		records records
+		change  func(*candidate)
+		want    string // The record that is continued, the ownership, the stored evidence and UnknownOrigin.
+	}{
+		"SameNamespace":        {records{in(current, unbound)}, bare, "A Same [] false"},
+		"NewOwner":             {records{open}, bare, "- Other [] false"},
+		"NewOwnerActivated":    {records{open}, func(c *candidate) { c.ActivatedAt = restoreHour(5) }, "- Other [] false"},
+		"SeenByCollector":      {records{open}, func(c *candidate) { c.NamespaceUID = "" }, "- Unknown [] false"},
+		"Status":               {records{open}, withStatus, "A Same [status] false"},
+		"Label":                {records{open}, labelled, "A Same [label] false"},
+		"LabelOtherOffering":   {records{open}, func(c *candidate) { c.Labelled, c.OfferingName = true, "gold" }, "-  [] false"},
+		"Annotation":           {records{open}, from(uidA), "A Same [annotation] false"},
+		"AnnotationOfSibling":  {records{open, sibling}, from(uidB), "A Same [annotation] false"},
+		"AnnotationTooLate":    {records{open, in(current, webRecord(uidD, 5, 0))}, from(uidA), "-  [annotation] false"},
+		"AnnotationElsewhere":  {records{open, elsewhere}, from(uidB), "- Other [] true"},
+		"AnnotationNotAUID":    {records{open}, from("true"), "- Other [] true"},
+		"UnboundAndOlder":      {records{unbound}, func(c *candidate) { c.NamespaceCreatedAt = restoreHour(3) }, "- Other [] false"},
+		"UnboundAndYounger":    {records{unbound}, func(c *candidate) { c.NamespaceCreatedAt = restoreHour(-1) }, "A Same [] false"},
+		"StatusOfSameOwner":    {records{in(first, webRecord(uidA, 1, 2)), in(first, webRecord(uidB, 3, 0))}, withStatus, "B Same [status] false"},
+		"StatusOfEarlierOwner": {records{in(first, webRecord(uidA, 1, 2)), in(second, webRecord(uidB, 3, 0))}, func(c *candidate) { withStatus(c); labelled(c) }, "A Same [status] false"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			storeInOrder(t, db.Pool, name, tc.records...)
+			c := webCandidate(uidD, 0, 0)
+			c.NamespaceUID = current
+			tc.change(&c)
+			for range 2 {
+				results, err := postgres.AdoptSubscriptions(t.Context(), db.Pool, name, aprilNoon, []candidate{c})
+				if err != nil {
+					t.Fatal(err)
+				}
+				kinds, err := postgres.All[string](t.Context(), db.Pool, postgres.NewQuery("", "SELECT kind FROM restore_evidence WHERE cluster_id = $1", name))
+				r := results[uidD]
+				got := fmt.Sprintf("%s %s %v %t", map[string]string{"": "-", uidA: "A", uidB: "B"}[r.UID], r.Ownership, kinds, r.UnknownOrigin)
+				if err != nil || got != tc.want {
+					t.Errorf("got %q, want %q; error %v", got, tc.want, err)
+				}
+			}
+		})
+	}
+
+	// The controller has copied the recorded activation to the object, so that is no evidence.
+	t.Run("LinkedByEarlierRelease", func(t *testing.T) {
+		restored := in(current, unbound)
+		restored.ObjectUID = uidD
+		storeInOrder(t, db.Pool, cluster, open, restored)
+		if _, err := db.Pool.Exec(t.Context(), "INSERT INTO subscription_restores (cluster_id, uid, original_uid, restored_at) VALUES ($1, $2, $3, $4)",
+			cluster, uidD, uidA, aprilNoon); err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range []postgres.Ownership{postgres.OtherAccount, postgres.SameAccount} {
+			c := webCandidate(uidD, 1, 0)
+			if want == postgres.SameAccount {
+				c.RestoredFrom = uidA
+			}
+			results, err := postgres.AdoptSubscriptions(t.Context(), db.Pool, cluster, aprilNoon, []candidate{c})
+			if r := results[uidD]; err != nil || r.UID != uidA || r.Ownership != want {
+				t.Errorf("got %+v, %v, want the link to %s and the ownership %s", r, err, uidA, want)
+			}
+			latest, err := postgres.LatestSubscriptions(t.Context(), db.Pool, cluster)
+			if err != nil || latest[0].RestoreLacksEvidence != (want == postgres.OtherAccount) {
+				t.Errorf("with the ownership %s, got %+v, %v", want, latest, err)
+			}
+		}
+	})
 }

@@ -3,8 +3,10 @@ package chargerun
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -24,33 +26,32 @@ type adopter struct {
 // consider notes an object as possibly restored, unless there is an unsettled record
 // under its current uid.
 func (a *adopter) consider(o *v1alpha1.Subscription) {
-	if _, billed := a.unsettled[string(o.UID)]; billed {
-		return
+	if _, billed := a.unsettled[string(o.UID)]; !billed {
+		a.candidates = append(a.candidates, objects.RestoreCandidate(o))
 	}
-	period := periodFromStatus(o)
-	c := postgres.RestoreCandidate{
-		UID: string(o.UID), Namespace: o.Namespace, Name: o.Name,
-		OfferingNamespace: o.Spec.OfferingRef.Namespace, OfferingName: o.Spec.OfferingRef.Name,
-		ActivatedAt: period.ActivatedAt, DeactivatedAt: period.DeactivatedAt,
-	}
-	if p := o.Spec.Parent; p != nil {
-		c.ParentNamespace, c.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
-	}
-	a.candidates = append(a.candidates, c)
 }
 
-// adopt switches the restored Subscriptions to their original records.
-func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState) error {
-	records, err := postgres.AdoptSubscriptions(ctx, a.db.pool, a.db.clusterID, a.db.now, a.candidates)
+// adopt switches the restored Subscriptions to their original records, and returns subs
+// without those that only the controller can tell from a new owner's. They are charged
+// from their activation by a later run.
+func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState, reporter eventReporter) ([]*subscriptionState, error) {
+	results, err := postgres.AdoptSubscriptions(ctx, a.db.pool, a.db.clusterID, a.db.now, a.candidates)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for _, s := range subs {
-		if record, restored := records[string(s.objectUID)]; restored {
-			s.continueRecord(record)
+	var notices []missingNotice
+	subs = slices.DeleteFunc(subs, func(s *subscriptionState) bool {
+		switch result := results[string(s.objectUID)]; {
+		case result.Linked():
+			s.continueRecord(result.LatestSubscription)
+		case result.Ownership == postgres.UnknownAccount && s.activated():
+			notices = append(notices, undecidedNotice(s))
+			return true
 		}
-	}
-	return nil
+		return false
+	})
+	reporter.reportMissing(ctx, notices)
+	return subs, nil
 }
 
 // continueRecord bills a restored object by the recorded times, which its status

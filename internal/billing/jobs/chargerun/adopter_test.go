@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -162,4 +163,32 @@ func TestAdoptionIgnoresStatusOfEarlierSubscription(t *testing.T) {
 	if !s.gone("sub") {
 		t.Error("The restored object was not released")
 	}
+}
+
+// The namespace is recreated, and its new owner creates a Subscription with the same name
+// at 12:10. The former one pays up to its closing tick at 12:20, and nothing for the new one.
+func TestNewOwnerIsNotAdopted(t *testing.T) {
+	s, former := newHourlyScenario(t)
+	s.settings.VanishedGracePeriod = 2 * time.Hour
+	bind := func(uid types.UID, namespace string) {
+		_, err := s.db.Pool.Exec(t.Context(),
+			"INSERT INTO subscription_namespaces (cluster_id, subscription_uid, namespace_uid) VALUES ($1, $2, md5($3)::uuid)", s.cluster, uid, namespace)
+		s.must(err)
+	}
+	bind(former.UID, "former")
+	s.vanish("sub")
+	namesake := s.createSubscription("sub", "hourly", "2026-04-01T12:10:00Z")
+
+	s.mustRun("2026-04-01T15:00:00Z") // The controller has not recorded the new namespace yet.
+	s.wantFinalTotal(former, 20)
+	s.wantFinalTotal(namesake, 0)
+	s.wantEventReasons("sub RestoreUndecided", "sub SubscriptionVanished")
+
+	bind(namesake.UID, "current")
+	s.mustRun("2026-04-01T16:00:00Z")
+	s.mustRun("2026-04-01T18:00:00Z")
+	s.wantFinalTotal(former, 30)   // 10:20 to 12:20.
+	s.wantFinalTotal(namesake, 50) // 13:10 to 17:10.
+	s.wantMissing(postgres.MissingCounts{Settled: 1})
+	s.checkInvariants(nil, "2026-04-01T18:00:00Z")
 }

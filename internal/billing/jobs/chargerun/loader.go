@@ -81,7 +81,7 @@ func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
 	if l.scope.kind == scopeMissing && snap.hasChargeJob {
 		return snapshot{}, errCollectorExists
 	}
-	if err := restored.adopt(ctx, snap.subs); err != nil {
+	if snap.subs, err = restored.adopt(ctx, snap.subs, l.reporter(snap)); err != nil {
 		return snapshot{}, err
 	}
 	finder := missingFinder{db: l.db, grace: l.gracePeriod, reporter: l.reporter(snap)}

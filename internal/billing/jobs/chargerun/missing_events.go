@@ -21,6 +21,7 @@ const (
 	reasonVanished            = "SubscriptionVanished"
 	reasonSettledFromDatabase = "SettledFromDatabase"
 	reasonSuperseded          = "SubscriptionSuperseded"
+	reasonRestoreUndecided    = "RestoreUndecided"
 )
 
 // A missingNotice is an event about a missing Subscription.
@@ -41,6 +42,14 @@ func detectedNotice(r *postgres.MissingRecord, graceEnd time.Time) missingNotice
 	return missingNotice{about, execution.Warning(reasonVanished, fmt.Sprintf(
 		"the object no longer exists and no deactivation is recorded; unless it is restored by %s, it will be settled as deactivated at %s, when it was last seen",
 		graceEnd.Format(time.RFC3339), r.LastSeenAt.UTC().Format(time.RFC3339)))}
+}
+
+// undecidedNotice returns the event for an object with the name of a missing Subscription,
+// whose namespace uid is not recorded yet.
+func undecidedNotice(s *subscriptionState) missingNotice {
+	return missingNotice{s.reference(), execution.Warning(reasonRestoreUndecided,
+		"charges are delayed until the controller has determined whether the object continues a missing Subscription of its name; "+
+			"check that the controller runs and reaches the database")}
 }
 
 // settledNotice returns the event for a missing Subscription whose charges are now

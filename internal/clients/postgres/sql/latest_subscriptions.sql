@@ -42,7 +42,12 @@ SELECT newest.id,
                 WHERE n.cluster_id = @cluster_id AND n.subscription_uid = coalesce(restored.uid, newest.uid)) AS has_namespace_uid,
        coalesce(restored.uid::text, '')        AS restored_uid,
        restored.restored_at,
-       restored.completed_at IS NOT NULL       AS restore_completed
+       restored.completed_at IS NOT NULL       AS restore_completed,
+       restored.uid IS NOT NULL
+       AND NOT EXISTS (SELECT FROM restore_evidence AS e WHERE e.cluster_id = @cluster_id AND e.uid = restored.uid)
+       AND (SELECT count(DISTINCT n.namespace_uid) > 1
+              FROM subscription_namespaces AS n
+             WHERE n.cluster_id = @cluster_id AND n.subscription_uid IN (restored.uid, newest.uid)) AS restore_lacks_evidence
   FROM newest
   JOIN needed USING (id)
   LEFT JOIN restored ON restored.original_uid = newest.uid

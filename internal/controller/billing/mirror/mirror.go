@@ -89,8 +89,8 @@ type Mirror struct {
 	invalidations int           // Number of statements that failed with an unknown outcome.
 	offerings     map[string]Recorded
 	subscriptions records
-	restores      map[string]Restore  // By object uid. A link never changes, so a reload keeps it.
-	unmatched     map[string]struct{} // Uids of objects for which the database had no record to continue.
+	restores      map[string]Restore // By object uid. A link never changes, so a reload keeps it.
+	lookups       map[string]lookup  // By object uid.
 	tombstones    []postgres.LatestSubscription
 	failed        error
 	failedAt      time.Time
@@ -100,7 +100,7 @@ type Mirror struct {
 
 // New returns the mirror of a cluster. It does not query the database.
 func New(source Source, clusterID string, c clock.PassiveClock) *Mirror {
-	return &Mirror{source: source, clusterID: clusterID, clock: c, restores: map[string]Restore{}, unmatched: map[string]struct{}{}}
+	return &Mirror{source: source, clusterID: clusterID, clock: c, restores: map[string]Restore{}, lookups: map[string]lookup{}}
 }
 
 // Offering returns the newest recorded version of an Offering, if there is one.
@@ -207,7 +207,7 @@ func (m *Mirror) ForgetSubscription(uid string) {
 		m.subscriptions.remove(original)
 	}
 	delete(m.restores, uid)
-	delete(m.unmatched, uid)
+	delete(m.lookups, uid)
 }
 
 // RecordedOffering returns the last recorded version of the Offering with the key's

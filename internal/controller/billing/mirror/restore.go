@@ -3,6 +3,7 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -19,7 +20,30 @@ type Restore struct {
 	OriginalUID string
 	At          time.Time // When the restore was detected.
 	Completed   bool      // All its dependencies exist again.
+
+	lacksEvidence bool // See postgres.LatestSubscription.
 }
+
+// A Doubt is what [Mirror.Adopt] could not confirm about an object.
+type Doubt struct {
+	// OtherAccount means that the record with its name is from an earlier namespace, and
+	// that there is no evidence of a restore.
+	OtherAccount bool
+
+	// UnknownOrigin means that its annotation names no Subscription of its namespace.
+	UnknownOrigin bool
+}
+
+// A lookup is the last query for an object, which is repeated if its evidence changes.
+type lookup struct {
+	Doubt
+
+	labelled     bool
+	restoredFrom string
+}
+
+// errAccountUnknown means that the caller of Adopt left out a namespace that was needed.
+var errAccountUnknown = errors.New("cannot tell a restored Subscription from a new one without the uid of its namespace")
 
 // Adopt returns the Restore of a Subscription. It creates one if the object matches a
 // record under another uid. New and already recorded Subscriptions cost no query.
@@ -37,44 +61,86 @@ func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restor
 	err = m.candidates.submit(ctx, c, m.adopt)
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if _, decided := m.lookups[c.UID]; err == nil && !decided {
+		err = errAccountUnknown
+	}
 	return m.restores[c.UID], err
+}
+
+// NeedsNamespace reports whether Adopt would compare c with an open record, for which it
+// needs the uid of c's namespace.
+func (m *Mirror) NeedsNamespace(ctx context.Context, c postgres.RestoreCandidate) bool {
+	if m == nil {
+		return false
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	_, err := m.ensureLoaded(ctx) // Adopt reports the error.
+	return err == nil && m.mayMatch(c) && m.hasOpenRecord(c)
+}
+
+// Doubt returns, from memory, what Adopt could not confirm about an object.
+func (m *Mirror) Doubt(uid string) Doubt {
+	if m == nil {
+		return Doubt{}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.lookups[uid].Doubt
 }
 
 // mayMatch reports whether a query is needed to match c. The caller holds the lock.
 func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 	uid := m.originalUID(c.UID)
+	last, queried := m.lookups[c.UID]
 	switch {
+	case c.RestoredFrom != last.restoredFrom, queried && c.Labelled != last.labelled:
+		return true
 	case m.subscriptions.byUID[uid].ActivatedAt != nil:
-		return false
+		return !queried && m.restores[c.UID].lacksEvidence
 	case uid != c.UID, !c.ActivatedAt.IsZero():
 		return true // Records of deleted Subscriptions are not cached.
 	}
-	_, queried := m.unmatched[c.UID]
-	return !queried && len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
+	// The evidence of another object can join the two accounts at any time.
+	return last.OtherAccount || !queried && m.hasOpenRecord(c)
+}
+
+func (m *Mirror) hasOpenRecord(c postgres.RestoreCandidate) bool {
+	return len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
 }
 
 func (m *Mirror) adopt(ctx context.Context, candidates []postgres.RestoreCandidate) error {
 	return m.execute(ctx, func(pool *pgxpool.Pool, at time.Time) (func(), error) {
-		adopted, err := postgres.AdoptSubscriptions(ctx, pool, m.clusterID, at, candidates)
+		results, err := postgres.AdoptSubscriptions(ctx, pool, m.clusterID, at, candidates)
 		return func() {
 			for i := range candidates {
-				uid := candidates[i].UID
-				if s, ok := adopted[uid]; ok {
-					m.subscriptions.remove(uid)
-					m.cacheRecord(s)
-				} else {
-					m.unmatched[uid] = struct{}{}
-				}
+				m.cacheAdoption(&candidates[i], results[candidates[i].UID])
 			}
 		}, err
 	})
+}
+
+// cacheAdoption caches the result for a candidate. The caller holds the lock.
+func (m *Mirror) cacheAdoption(c *postgres.RestoreCandidate, result postgres.Adoption) {
+	if result.Linked() {
+		m.subscriptions.remove(c.UID)
+		m.cacheRecord(result.LatestSubscription)
+	} else if result.Ownership == postgres.UnknownAccount {
+		m.loaded = false // The cache lacks the open record, or the caller would have read the namespace.
+		delete(m.lookups, c.UID)
+		return
+	}
+	m.lookups[c.UID] = lookup{
+		Doubt:    Doubt{OtherAccount: result.Ownership == postgres.OtherAccount, UnknownOrigin: result.UnknownOrigin},
+		labelled: c.Labelled, restoredFrom: c.RestoredFrom,
+	}
 }
 
 // cacheRecord caches a record and its link. The caller holds the lock.
 func (m *Mirror) cacheRecord(s postgres.LatestSubscription) {
 	m.subscriptions.put(s.UID, loadedRecord(s))
 	if s.RestoredAt != nil {
-		m.restores[s.RestoredUID] = Restore{OriginalUID: s.UID, At: *s.RestoredAt, Completed: s.RestoreCompleted}
+		m.restores[s.RestoredUID] = Restore{OriginalUID: s.UID, At: *s.RestoredAt, Completed: s.RestoreCompleted, lacksEvidence: s.RestoreLacksEvidence}
 	}
 }
 
@@ -139,6 +205,6 @@ func (m *Mirror) Unmatched(uid string) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	_, queried := m.unmatched[uid]
-	return queried || m.subscriptions.byUID[uid].ActivatedAt != nil
+	last, queried := m.lookups[uid]
+	return queried && !last.OtherAccount && m.originalUID(uid) == uid || m.subscriptions.byUID[uid].ActivatedAt != nil
 }

@@ -33,6 +33,7 @@ const (
 	reasonPolicyOverridden   event.Reason = "PolicyOverridden"
 	reasonRestored           event.Reason = "Restored"
 	reasonRestoredAfterEnd   event.Reason = "RestoredAfterEnd"
+	reasonRestoreUnconfirmed event.Reason = "RestoreUnconfirmed"
 	reasonRootUnresolvable   event.Reason = "RootUnresolvable"
 	reasonUsageSourceIgnored event.Reason = "UsageSourceIgnored"
 )

@@ -2,10 +2,13 @@ package subscription_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -79,17 +82,61 @@ func TestNamespaceUIDIsAddedToExistingRecord(t *testing.T) {
 }
 
 // A restore into a new cluster changes the uids of the Subscription and its namespace.
-// The charges stay with the original pair, and the new pair is recorded beside it.
-func TestRestoreKeepsNamespaceUID(t *testing.T) {
+// So does a new owner of the namespace's name, which the lack of evidence tells apart.
+func TestRecreatedNamespace(t *testing.T) {
 	const former = "00000000-0000-4000-8000-000000000001"
-	r := start(t)
-	r.createOffering("basic")
-	backup := r.lose(r.subscribe("web", "", "basic"))["web"]
-	if _, err := r.pool.Exec(t.Context(), "UPDATE subscription_namespaces SET namespace_uid = $1", former); err != nil {
-		t.Fatal(err)
+	setUp := func(t *testing.T) (*fixture, *v1alpha1.Subscription) {
+		r := start(t)
+		r.createOffering("basic")
+		backup := r.lose(r.subscribe("web", "", "basic"))["web"]
+		if _, err := r.pool.Exec(t.Context(), "UPDATE subscription_namespaces SET namespace_uid = $1", former); err != nil {
+			t.Fatal(err)
+		}
+		return r, backup
 	}
-	s := r.restore(backup)
-	r.wantContinued(s, backup)
-	r.awaitQuery(s, namespaceUIDQuery, r.namespaceUID())
-	r.awaitQuery(backup, namespaceUIDQuery, former)
+	const evidence = "SELECT string_agg(kind, ' ') FROM restore_evidence WHERE uid::text = $1"
+
+	t.Run("StatusArrivesLate", func(t *testing.T) {
+		r, backup := setUp(t)
+		s := r.restore(backup)
+		apitest.Eventually(t, "the lookup without the status", func(context.Context) error {
+			if !r.mirror.Doubt(string(s.UID)).OtherAccount {
+				return errors.New("no doubt yet")
+			}
+			return nil
+		})
+		r.restoreStatus(s, backup)
+		r.wantContinued(s, backup)
+		r.awaitQuery(s, evidence, "status")
+		r.awaitQuery(s, namespaceUIDQuery, r.namespaceUID())
+		r.awaitQuery(backup, namespaceUIDQuery, former)
+	})
+
+	t.Run("WithoutEvidence", func(t *testing.T) {
+		r, backup := setUp(t)
+		// With a condition, the controller does not wait for a status.
+		s := r.restore(backup)
+		r.restoreStatus(s, &v1alpha1.Subscription{Status: v1alpha1.SubscriptionStatus{Conditions: []metav1.Condition{
+			{Type: "Example", Status: metav1.ConditionTrue, Reason: "Example", LastTransitionTime: metav1.Now()},
+		}}})
+		r.awaitState(s, billed)
+		r.awaitQuery(s, "SELECT count(DISTINCT uid)::text FROM subscriptions WHERE activated_at IS NOT NULL AND uid::text = $1", "1")
+		if !s.Status.ActivatedAt.Time.Equal(r.clock.Now()) {
+			t.Errorf("activated at %v, want %v", s.Status.ActivatedAt, r.clock.Now())
+		}
+		var warning string
+		apitest.Eventually(t, "the warning", func(ctx context.Context) (err error) {
+			warning, err = r.eventOf(ctx, s, "RestoreUnconfirmed")
+			return err
+		})
+		if !strings.Contains(warning, v1alpha1.AnnotationRestoredFrom) || strings.Contains(warning, string(backup.UID)) {
+			t.Errorf("want a warning with the annotation and without the former uid, got %q", warning)
+		}
+
+		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationRestoredFrom, backup.UID)
+		if err := r.Patch(t.Context(), s, client.RawPatch(types.MergePatchType, patch)); err != nil {
+			t.Fatal(err)
+		}
+		r.awaitQuery(s, evidence, "annotation")
+	})
 }

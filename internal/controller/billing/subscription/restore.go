@@ -9,6 +9,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	kmeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -21,10 +22,7 @@ import (
 )
 
 const (
-	// veleroRestoreLabel is set by Velero on every object that it restores.
-	veleroRestoreLabel = "velero.io/restore-name"
-
-	// statusRestoreWait is how long after creating an object Velero may take to
+	// statusRestoreWait is how long after creating an object a backup tool may take to
 	// restore its status.
 	statusRestoreWait = 10 * time.Second
 
@@ -33,22 +31,30 @@ const (
 	clockSkewTolerance = time.Minute
 )
 
-// awaitRestoredStatus delays the first reconcile of an object that Velero has just
-// created, because Velero writes the status in a second request. That request fails
-// if the controller sets the write-once status.activatedAt first. A Subscription that
-// has ended since the backup would then be billed as a new one.
-func awaitRestoredStatus(cache client.Reader, next reconcile.Reconciler) reconcile.Reconciler {
+// awaitRestoredStatus delays the first reconcile of an object that a backup tool may have
+// just created, because such tools write the status in a second request. That request fails
+// if the controller sets the write-once status.activatedAt first. A Subscription that has
+// ended since the backup, or is in a recreated namespace, would then be billed as a new one.
+func (c *connector) awaitRestoredStatus(next reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		s := &v1alpha1.Subscription{}
-		err := cache.Get(ctx, req.NamespacedName, s, client.UnsafeDisableDeepCopy)
-		if err == nil && restoredByVelero(s) && len(s.Status.Conditions) == 0 && objectAge(s).Abs() < statusRestoreWait {
+		err := c.cached.Get(ctx, req.NamespacedName, s, client.UnsafeDisableDeepCopy)
+		if err == nil && len(s.Status.Conditions) == 0 && objectAge(s).Abs() < statusRestoreWait && (objects.RestoredByVelero(s) || c.lacksEvidence(ctx, s)) {
 			return reconcile.Result{RequeueAfter: time.Second}, nil
 		}
 		return next.Reconcile(ctx, req)
 	})
 }
 
-func restoredByVelero(s *v1alpha1.Subscription) bool { return s.Labels[veleroRestoreLabel] != "" }
+// lacksEvidence reports whether s would continue a record of an earlier namespace if it
+// had evidence of a restore. The reconcile reports errors.
+func (c *connector) lacksEvidence(ctx context.Context, s *v1alpha1.Subscription) bool {
+	candidate, err := c.restoreCandidate(ctx, s)
+	if err == nil && candidate.NamespaceUID != "" {
+		_, err = c.mirror.Adopt(ctx, candidate)
+	}
+	return err == nil && c.mirror.Doubt(candidate.UID).OtherAccount
+}
 
 // objectAge uses the wall clock, because --clock-offset does not shift creationTimestamp.
 func objectAge(s *v1alpha1.Subscription) time.Duration {
@@ -60,30 +66,59 @@ func objectAge(s *v1alpha1.Subscription) time.Duration {
 // that no hour is billed twice or skipped.
 //
 // Without the database the reconcile goes on and stores no version. adopt fails only
-// for an object that is known to be restored and would otherwise get a wrong
-// activatedAt, which cannot be corrected.
+// for an object that may be restored and would otherwise get a wrong activatedAt,
+// which cannot be corrected.
 func (e *external) adopt(ctx context.Context, s *v1alpha1.Subscription) error {
-	e.restore, e.adoptErr = e.mirror.Adopt(ctx, restoreCandidate(s))
-	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || restoredByVelero(s)) {
+	c, err := e.restoreCandidate(ctx, s)
+	if err != nil {
+		return err
+	}
+	e.restore, e.adoptErr = e.mirror.Adopt(ctx, c)
+	e.warnOfDoubt(s)
+	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || c.Labelled || c.RestoredFrom != "") {
 		return errors.Wrap(e.adoptErr, "cannot look up the record of the restored Subscription")
 	}
 	return nil
 }
 
-func restoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
-	m := member(s)
-	c := postgres.RestoreCandidate{
-		UID: m.UID, Namespace: s.Namespace, Name: s.Name,
-		OfferingNamespace: m.Offering.Namespace, OfferingName: m.Offering.Name,
-		ParentNamespace: m.Parent.Namespace, ParentName: m.Parent.Name,
+// restoreCandidate reads the namespace without the cache, which may still hold an earlier
+// one of that name. A link is permanent.
+func (c *connector) restoreCandidate(ctx context.Context, s *v1alpha1.Subscription) (postgres.RestoreCandidate, error) {
+	candidate := objects.RestoreCandidate(s)
+	if !c.mirror.NeedsNamespace(ctx, candidate) {
+		return candidate, nil
 	}
-	if at := s.Status.ActivatedAt; at != nil {
-		c.ActivatedAt = at.Time
+	ns := &metav1.PartialObjectMetadata{}
+	ns.SetGroupVersionKind(namespaceKind)
+	if err := c.live.Get(ctx, client.ObjectKey{Name: s.Namespace}, ns); err != nil {
+		return candidate, errors.Wrap(err, "cannot read the namespace to check whether the Subscription was restored")
 	}
-	if at := s.Status.DeactivatedAt; at != nil {
-		c.DeactivatedAt = at.Time
+	candidate.NamespaceUID, candidate.NamespaceCreatedAt = string(ns.UID), ns.CreationTimestamp.Time
+	if c.businessTime != nil {
+		candidate.NamespaceCreatedAt = c.businessTime(ns.CreationTimestamp.Time)
 	}
-	return c
+	return candidate, nil
+}
+
+// warnOfDoubt emits one warning for an object that may have been restored, but lacks the
+// evidence. A new owner of the namespace reads it, so it tells nothing about the record.
+func (e *external) warnOfDoubt(s *v1alpha1.Subscription) {
+	const fix = "if the namespace was restored from a backup, set the annotation " + v1alpha1.AnnotationRestoredFrom +
+		" to the uid that the subscription had in the backup"
+	warn := func(detail int, message string) {
+		if e.deduper.first(s.UID, reasonRestoreUnconfirmed, detail) {
+			e.record.Event(s, event.Warning(reasonRestoreUnconfirmed, errors.New(message)))
+		}
+	}
+	switch doubt := e.mirror.Doubt(string(s.UID)); {
+	case doubt.UnknownOrigin:
+		warn(0, "the annotation is ignored, because it names no earlier subscription in a namespace of this name; "+fix)
+	case doubt.OtherAccount && e.restored():
+		warn(1, "it continues a subscription of an earlier namespace of this name without evidence of a restore, and is billed to that account; "+
+			fix+"; otherwise delete it and create it again")
+	case doubt.OtherAccount:
+		warn(2, "an earlier namespace of this name had a subscription of this name; this one is billed as a new subscription of a new account; "+fix)
+	}
 }
 
 func (e *external) restored() bool { return e.restore.OriginalUID != "" }
@@ -116,7 +151,7 @@ func (e *external) restoring(s *v1alpha1.Subscription) bool {
 		return false
 	}
 	ready := kmeta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
-	return restoredByVelero(s) || e.statusPredatesObject(s) || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
+	return objects.RestoredByVelero(s) || e.statusPredatesObject(s) || ready != nil && ready.Reason == v1alpha1.ReasonRestoreIncomplete
 }
 
 // statusPredatesObject reports whether the Subscription became active before the object

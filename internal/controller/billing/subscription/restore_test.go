@@ -346,7 +346,7 @@ func TestRestoreOfEarlierStatusKeepsRecordOpen(t *testing.T) {
 			backup := r.lose(r.subscribe("web", "", "basic"))["web"]
 			s := r.restore(backup, func(s *v1alpha1.Subscription) { s.Annotations = map[string]string{"crossplane.io/paused": "true"} })
 			link, err := r.mirror.Adopt(t.Context(), postgres.RestoreCandidate{
-				UID: string(s.UID), Namespace: r.ns, Name: "web", OfferingNamespace: r.ns, OfferingName: "basic",
+				UID: string(s.UID), Namespace: r.ns, Name: "web", OfferingNamespace: r.ns, OfferingName: "basic", NamespaceUID: r.namespaceUID(),
 			})
 			if err != nil || link.OriginalUID != string(backup.UID) {
 				t.Fatalf("Adopt() = %+v, %v, want a link to %s", link, err, backup.UID)

@@ -74,7 +74,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		WatchesRawSource(watches).
 		WatchesRawSource(m.RequeueOnRecovery(f.all)).
 		WatchesRawSource(releaser.source()).
-		Complete(awaitRestoredStatus(mgr.GetClient(), newReconciler(mgr, o, m, f, s, releaser)))
+		Complete(newReconciler(mgr, o, m, f, s, releaser))
 }
 
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f fanout, s Settings, releaser *fallbackReleaser) reconcile.Reconciler {
@@ -88,7 +88,7 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		Poll:               f.targets.poll,
 	}
 
-	return reconciler.NewReconciler[*v1alpha1.Subscription](mgr, o, kind, statuses, &connector{
+	c := &connector{
 		cached:      view{Reader: mgr.GetClient()},
 		live:        view{Reader: newCoalescingReader(mgr.GetAPIReader()), live: true},
 		targets:     targets{live: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), watches: f.targets},
@@ -106,7 +106,8 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		releaser:    releaser,
 
 		businessTime: s.BusinessTime,
-	})
+	}
+	return c.awaitRestoredStatus(reconciler.NewReconciler[*v1alpha1.Subscription](mgr, o, kind, statuses, c))
 }
 
 // releaseNeverActivated implements Settings.ReleaseNeverActivated. It reports

@@ -1,0 +1,32 @@
+package objects
+
+import (
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+// veleroRestoreLabel is set by Velero on every object that it restores.
+const veleroRestoreLabel = "velero.io/restore-name"
+
+// RestoredByVelero reports whether Velero has created the object from a backup.
+func RestoredByVelero(s *v1alpha1.Subscription) bool { return s.Labels[veleroRestoreLabel] != "" }
+
+// RestoreCandidate returns what identifies the original of a Subscription that may have
+// been restored from a backup. It leaves out the namespace's uid and creation time.
+func RestoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
+	c := postgres.RestoreCandidate{
+		UID: string(s.UID), Namespace: s.Namespace, Name: s.Name,
+		OfferingNamespace: s.Spec.OfferingRef.Namespace, OfferingName: s.Spec.OfferingRef.Name,
+		Labelled: RestoredByVelero(s), RestoredFrom: s.Annotations[v1alpha1.AnnotationRestoredFrom],
+	}
+	if p := s.Spec.Parent; p != nil {
+		c.ParentNamespace, c.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
+	}
+	if at := s.Status.ActivatedAt; at != nil {
+		c.ActivatedAt = at.UTC()
+	}
+	if at := s.Status.DeactivatedAt; at != nil {
+		c.DeactivatedAt = at.UTC()
+	}
+	return c
+}

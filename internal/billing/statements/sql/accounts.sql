@@ -1,0 +1,1 @@
+SELECT uid::text, account_uid::text FROM ({{subscription_accounts}}) AS accounts
