@@ -40,7 +40,9 @@ const (
 // setUpSessions makes every connection of c check for transaction pooling, and apply
 // the search path and timeouts by SQL. As startup parameters, poolers reject or drop them.
 func setUpSessions(c *pgconn.Config) {
-	settings := map[string]string{}
+	// The planner overestimates recursive queries, and would spend seconds on compiling
+	// some that take milliseconds.
+	settings := map[string]string{"jit": "off"}
 	for _, name := range []string{"search_path", "lock_timeout", "statement_timeout", "idle_session_timeout", "idle_in_transaction_session_timeout"} {
 		if value, given := c.RuntimeParams[name]; given {
 			settings[name] = value
