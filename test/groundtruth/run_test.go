@@ -176,6 +176,9 @@ func (r *run) changeObjects(hour int) {
 	stop()
 	for _, b := range after {
 		r.t.Logf("hour %d: %s %s is restored while the controller is down", hour, b.saved.GetKind(), client.ObjectKeyFromObject(b.saved))
+		if !b.withStatus { // Without evidence, a collector would wait for the controller.
+			b.saved.SetAnnotations(map[string]string{"finops.stakater.com/restored-from": string(b.saved.GetUID())})
+		}
 		r.restore(b)
 	}
 }

@@ -59,6 +59,9 @@ type Adoption struct {
 	// Ownership is empty if no record matches.
 	Ownership Ownership
 
+	// UndecidedUID is the matching record if the ownership is unknown.
+	UndecidedUID string
+
 	// UnknownOrigin means that RestoredFrom names no other Subscription of the namespace.
 	UnknownOrigin bool
 }
@@ -98,7 +101,12 @@ func AdoptSubscriptions(
 	}
 	results := make(map[string]Adoption, len(matches))
 	for _, m := range matches {
-		if results[m.RestoredUID] = m; !m.Linked() {
+		switch {
+		case m.Linked():
+			results[m.RestoredUID] = m
+		case m.Ownership == UnknownAccount:
+			results[m.RestoredUID] = Adoption{Ownership: m.Ownership, UndecidedUID: m.UID}
+		default:
 			results[m.RestoredUID] = Adoption{Ownership: m.Ownership}
 		}
 	}

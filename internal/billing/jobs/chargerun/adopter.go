@@ -32,8 +32,8 @@ func (a *adopter) consider(o *v1alpha1.Subscription) {
 }
 
 // adopt switches the restored Subscriptions to their original records, and returns subs
-// without those that only the controller can tell from a new owner's. They are charged
-// from their activation by a later run.
+// without those that only the controller can tell from a new owner's. A later run charges
+// them, and until then their records are not settled as missing.
 func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState, reporter eventReporter) ([]*subscriptionState, error) {
 	results, err := postgres.AdoptSubscriptions(ctx, a.db.pool, a.db.clusterID, a.db.now, a.candidates)
 	if err != nil {
@@ -44,7 +44,8 @@ func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState, reporter
 		switch result := results[string(s.objectUID)]; {
 		case result.Linked():
 			s.continueRecord(result.LatestSubscription)
-		case result.Ownership == postgres.UnknownAccount && s.activated():
+		case result.Ownership == postgres.UnknownAccount:
+			delete(a.unsettled, result.UndecidedUID)
 			notices = append(notices, undecidedNotice(s))
 			return true
 		}

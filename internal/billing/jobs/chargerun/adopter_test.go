@@ -180,9 +180,10 @@ func TestNewOwnerIsNotAdopted(t *testing.T) {
 	namesake := s.createSubscription("sub", "hourly", "2026-04-01T12:10:00Z")
 
 	s.mustRun("2026-04-01T15:00:00Z") // The controller has not recorded the new namespace yet.
+	s.wantMissing(postgres.MissingCounts{})
 	s.wantFinalTotal(former, 20)
 	s.wantFinalTotal(namesake, 0)
-	s.wantEventReasons("sub RestoreUndecided", "sub SubscriptionVanished")
+	s.wantEventReasons("sub RestoreUndecided")
 
 	bind(namesake.UID, "current")
 	s.mustRun("2026-04-01T16:00:00Z")
