@@ -32,6 +32,7 @@ func upgradeWith(t *testing.T, injected faults, atLeast int) {
 	f.awaitReady(r, f.target)
 	f.expect("a/app@1.1.0(db) a/db@1.1.0")
 	check.Equal(t, f.target.Status.BootstrapVersion, 2)
+	check.Equal(t, f.indexTags(), []string{"current", "v1", "v2"})
 	f.expectFaults(atLeast)
 }
 
