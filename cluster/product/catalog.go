@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -54,10 +55,12 @@ func (c *Catalog) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// Binary can be a symbolic link, beside whose target the process would look for solarctl.
+	path := "PATH=" + filepath.Dir(c.Binary) + string(filepath.ListSeparator) + os.Getenv("PATH")
 	return c.launch(ctx, process.Spec{
 		Name: "catalog", Path: c.Binary, LogDir: c.logs,
 		Args: slices.Concat([]string{"--mode=catalog", "--discovery-webhook-address=" + c.receiver}, catalogTestFlags, c.Flags, c.flags),
-		Env:  slices.Concat(cleanEnvironment(), []string{c.Webhooks.variable(), "KUBECONFIG=" + kubeconfig, "POD_NAMESPACE=" + c.Namespace}, c.variables),
+		Env:  slices.Concat(cleanEnvironment(), []string{path, c.Webhooks.variable(), "KUBECONFIG=" + kubeconfig, "POD_NAMESPACE=" + c.Namespace}, c.variables),
 	}, c.Webhooks)
 }
 

@@ -23,6 +23,11 @@ func BuildStaticPlugin(ctx context.Context, root, dir, architecture string, prog
 	return buildStatic(ctx, root, dir, "kubectl-finops", architecture, progress)
 }
 
+// BuildStaticCatalogCLI is like BuildStatic for solarctl, in which the catalog checks charts.
+func BuildStaticCatalogCLI(ctx context.Context, root, dir, architecture string, progress io.Writer) (string, error) {
+	return buildStatic(ctx, root, dir, "solarctl", architecture, progress)
+}
+
 func buildStatic(ctx context.Context, root, dir, program, architecture string, progress io.Writer) (string, error) {
 	began := time.Now()
 	binary := filepath.Join(dir, program)

@@ -143,6 +143,17 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: integer
+              imageExceptions:
+                description: |-
+                  ImageExceptions lists images of the version and its dependencies that may be
+                  undeclared or missing: a reference, a repository, or a prefix that ends in "*".
+                items:
+                  maxLength: 512
+                  pattern: ^([^*\s]+\*?|\*)$
+                  type: string
+                maxItems: 256
+                type: array
+                x-kubernetes-list-type: set
               priority:
                 description: Priority decides between conflicting Releases. The higher
                   value wins.
@@ -150,6 +161,13 @@ spec:
                 maximum: 2147483647
                 minimum: -2147483648
                 type: integer
+              releaseName:
+                description: |-
+                  ReleaseName is the name of the Helm release. It defaults to the last part of the
+                  component's name and a hash. A release that is deployed keeps its name.
+                maxLength: 53
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                type: string
               targetNamespace:
                 description: |-
                   TargetNamespace is the namespace on the target cluster. It defaults to the
@@ -409,6 +427,15 @@ spec:
                     target:
                       description: Target is the namespace/name of the Target.
                       type: string
+                    warnings:
+                      description: |-
+                        Warnings lists up to 20 problems that do not block the Release, such as an image in
+                        an environment variable.
+                      items:
+                        type: string
+                      maxItems: 20
+                      type: array
+                      x-kubernetes-list-type: atomic
                     wave:
                       description: Wave is the rollout wave of the Target.
                       type: string

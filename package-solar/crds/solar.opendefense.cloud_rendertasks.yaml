@@ -325,6 +325,58 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              images:
+                description: Images lists the container images of the rendered objects.
+                properties:
+                  error:
+                    description: Error says why the list is incomplete or the chart
+                      cannot be installed.
+                    type: string
+                  uses:
+                    description: Uses has the first use of each image.
+                    items:
+                      description: An ImageUse is an image reference in a rendered
+                        object.
+                      properties:
+                        container:
+                          description: Container is the container or volume.
+                          type: string
+                        fixed:
+                          description: Fixed is true where Flux cannot replace the
+                            image.
+                          type: boolean
+                        hook:
+                          description: Hook is true in a Helm hook.
+                          type: boolean
+                        image:
+                          description: Image is the reference as written.
+                          type: string
+                        object:
+                          description: Object is the kind and name of the object.
+                          type: string
+                        optional:
+                          description: Optional is true if the chart has it only on
+                            a cluster with an additional API.
+                          type: boolean
+                        pulls:
+                          description: Pulls is the reference that the cluster pulls.
+                          type: string
+                      required:
+                      - container
+                      - image
+                      - object
+                      - pulls
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  warnings:
+                    description: Warnings name image references outside of containers,
+                      and what was not checked.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               namespaces:
                 description: Namespaces describes the namespaces in the source manifests.
                 properties:

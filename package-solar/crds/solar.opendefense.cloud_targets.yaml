@@ -315,6 +315,10 @@ spec:
                             chain.
                           format: int32
                           type: integer
+                        releaseName:
+                          description: ReleaseName is the name of the Helm release,
+                            except with the renderer v1.
+                          type: string
                         releases:
                           description: Releases has the namespace/name of each Release
                             that needs it.
@@ -322,6 +326,10 @@ spec:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
+                        renderer:
+                          description: Renderer is the version of the artifact's format.
+                            It is empty for v1.
+                          type: string
                         unusedSince:
                           description: UnusedSince is set while it is no longer needed
                             and awaits removal.

@@ -59,7 +59,7 @@ func newCatalog(t *testing.T, in providertest.Installation) catalog {
 	}
 	c := catalog{Installation: &in, registry: registrytest.Start(t, registrytest.Options{})}
 	c.proxy = c.registry.Proxy(t)
-	c.Env = slices.Concat(in.Env, []string{"HTTP_PROXY=http://" + c.proxy.Config.Host})
+	c.Env = slices.Concat(in.Env, []string{"HTTP_PROXY=http://" + c.proxy.Config.Host, "PATH=" + filepath.Dir(binary(t, "solarctl"))})
 	return c
 }
 

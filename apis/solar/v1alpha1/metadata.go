@@ -11,6 +11,10 @@ const (
 	// If that is the current one, the former indexes are deleted.
 	AnnotationBootstrapped = Group + "/bootstrapped"
 
+	// AnnotationRenderAgain set to "true" on a Release replaces the artifacts of the
+	// renderer v1 that fail the image check.
+	AnnotationRenderAgain = Group + "/render-again"
+
 	// AnnotationResolveNow on a Namespace or ComponentVersion resolves dependencies
 	// without waiting for more versions to arrive. Each new value takes effect once.
 	AnnotationResolveNow = Group + "/resolve-now"

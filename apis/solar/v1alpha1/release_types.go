@@ -33,6 +33,22 @@ type ReleaseSpec struct {
 	// +optional
 	Values runtime.RawExtension `json:"values,omitzero"`
 
+	// ReleaseName is the name of the Helm release. It defaults to the last part of the
+	// component's name and a hash. A release that is deployed keeps its name.
+	// +optional
+	// +kubebuilder:validation:MaxLength=53
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	ReleaseName string `json:"releaseName,omitempty"`
+
+	// ImageExceptions lists images of the version and its dependencies that may be
+	// undeclared or missing: a reference, a repository, or a prefix that ends in "*".
+	// +optional
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MaxLength=512
+	// +kubebuilder:validation:items:Pattern=`^([^*\s]+\*?|\*)$`
+	// +listType=set
+	ImageExceptions []string `json:"imageExceptions,omitempty"`
+
 	// Priority decides between conflicting Releases. The higher value wins.
 	// +optional
 	// +kubebuilder:validation:Minimum=-2147483648
@@ -162,6 +178,13 @@ type ReleaseTargetStatus struct {
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	Blocking []BlockingDependency `json:"blocking,omitempty"`
+
+	// Warnings lists up to 20 problems that do not block the Release, such as an image in
+	// an environment variable.
+	// +optional
+	// +kubebuilder:validation:MaxItems=20
+	// +listType=atomic
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // A ReleasePhase is the stage of a Release on one Target.

@@ -102,6 +102,10 @@ type RenderTaskStatus struct {
 	// +optional
 	Namespaces *RenderedNamespaces `json:"namespaces,omitempty"`
 
+	// Images lists the container images of the rendered objects.
+	// +optional
+	Images *RenderedImages `json:"images,omitempty"`
+
 	// ChartURL is the oci:// URL of the artifact.
 	// +optional
 	ChartURL string `json:"chartURL,omitempty"`
@@ -130,6 +134,50 @@ type RenderedArtifact struct {
 	// MediaType is its media type.
 	// +optional
 	MediaType string `json:"mediaType,omitempty"`
+}
+
+// RenderedImages lists the container images of a component's objects.
+type RenderedImages struct {
+	// Uses has the first use of each image.
+	// +optional
+	// +listType=atomic
+	Uses []ImageUse `json:"uses,omitempty"`
+
+	// Warnings name image references outside of containers, and what was not checked.
+	// +optional
+	// +listType=atomic
+	Warnings []string `json:"warnings,omitempty"`
+
+	// Error says why the list is incomplete or the chart cannot be installed.
+	// +optional
+	Error string `json:"error,omitempty"`
+}
+
+// An ImageUse is an image reference in a rendered object.
+type ImageUse struct {
+	// Object is the kind and name of the object.
+	Object string `json:"object"`
+
+	// Container is the container or volume.
+	Container string `json:"container"`
+
+	// Image is the reference as written.
+	Image string `json:"image"`
+
+	// Pulls is the reference that the cluster pulls.
+	Pulls string `json:"pulls"`
+
+	// Hook is true in a Helm hook.
+	// +optional
+	Hook bool `json:"hook,omitempty"`
+
+	// Fixed is true where Flux cannot replace the image.
+	// +optional
+	Fixed bool `json:"fixed,omitempty"`
+
+	// Optional is true if the chart has it only on a cluster with an additional API.
+	// +optional
+	Optional bool `json:"optional,omitempty"`
 }
 
 // RenderedNamespaces describes the namespaces in a component's manifests.

@@ -210,6 +210,14 @@ type PublishedNode struct {
 	// ArtifactDigest is the digest of the rendered artifact, if there is one.
 	// +optional
 	ArtifactDigest string `json:"artifactDigest,omitempty"`
+
+	// Renderer is the version of the artifact's format. It is empty for v1.
+	// +optional
+	Renderer string `json:"renderer,omitempty"`
+
+	// ReleaseName is the name of the Helm release, except with the renderer v1.
+	// +optional
+	ReleaseName string `json:"releaseName,omitempty"`
 }
 
 // A PublishedRelease is a Release in a published index.

@@ -17,8 +17,8 @@ import (
 var imageCommand = command{
 	name:    "image",
 	summary: "Build the container image, without Docker, and print its digest.",
-	details: `The image is built from scratch with the provider, the kubectl plugin, public CA
-certificates and /tmp, and runs as user 65532. The output is a docker-archive for
+	details: `The image is built from scratch with the provider, the kubectl plugin, solarctl, public
+CA certificates and /tmp, and runs as user 65532. The output is a docker-archive for
 "ctr images import", "docker load" or "podman load". The digest is reproducible for
 the same source and Go version.`,
 	portable: true,
@@ -73,7 +73,11 @@ func buildImage(ctx context.Context, root, architecture, reference, file string)
 	if err != nil {
 		return "", err
 	}
-	img, err := image.BuildWith(binary, plugin)
+	solarctl, err := product.BuildStaticCatalogCLI(ctx, root, dir, architecture, os.Stderr)
+	if err != nil {
+		return "", err
+	}
+	img, err := image.BuildWith(binary, plugin, solarctl)
 	if err != nil {
 		return "", err
 	}

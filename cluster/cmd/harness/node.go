@@ -113,7 +113,11 @@ func prepareNode(ctx context.Context, p project.Project) error {
 		_, err := buildImage(ctx, p.Root, runtime.GOARCH, imageReference, archive)
 		return err
 	}
-	img, err := image.Build(p.Provider)
+	var extras []string
+	if solarctl := p.InstalledCatalogCLI(); solarctl != "" {
+		extras = append(extras, solarctl)
+	}
+	img, err := image.BuildWith(p.Provider, extras...)
 	if err != nil {
 		return err
 	}

@@ -100,6 +100,11 @@ func (p Project) LinkCatalogCLI(ctx context.Context, dir string, progress io.Wri
 	return errors.Join(err, os.Symlink(CatalogCLIName, filepath.Join(dir, CatalogPluginName)))
 }
 
+// InstalledCatalogCLI returns the path of solarctl if it is beside the prebuilt provider, or "".
+func (p Project) InstalledCatalogCLI() string {
+	return firstExecutable(filepath.Join(filepath.Dir(p.Provider), CatalogCLIName))
+}
+
 // installedProgram returns the path of a program beside the provider or on PATH, or "".
 func (p Project) installedProgram(name string) string {
 	return firstExecutable(filepath.Join(filepath.Dir(p.Provider), name), name)

@@ -15,7 +15,7 @@ import (
 func (b *builder) writeImages(ctx context.Context) error {
 	for _, architecture := range b.imageArchitectures() {
 		dir := b.binaryDir("linux", architecture)
-		img, err := image.BuildWith(filepath.Join(dir, "provider-finops"), filepath.Join(dir, "kubectl-finops"))
+		img, err := image.BuildWith(filepath.Join(dir, "provider-finops"), filepath.Join(dir, "kubectl-finops"), filepath.Join(dir, "solarctl"))
 		if err != nil {
 			return err
 		}

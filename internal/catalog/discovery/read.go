@@ -201,7 +201,7 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 			}
 		}
 		if err == nil {
-			chart.Values, err = values.Render(string(text), values.Data{OCIResources: s.localImages(e), Component: *descriptor})
+			chart.Values, err = values.Render(string(text), values.Data{OCIResources: localImages(e, s.options.Options), Component: *descriptor})
 		}
 		if err == nil && key == e.Entrypoint.Resource {
 			err = values.CheckOutput(chart.Values)
@@ -217,11 +217,11 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 
 // localImages returns the OCI resources. Hosts that the registry mirrors (its aliases)
 // are replaced by its own.
-func (s *scan) localImages(e *entry.Entry) map[string]ocm.Image {
+func localImages(e *entry.Entry, options entry.Options) map[string]ocm.Image {
 	images := map[string]ocm.Image{}
 	for key, r := range e.Resources {
-		if s.options.Serves(r.Host) {
-			r.Host = s.options.Host
+		if options.Serves(r.Host) {
+			r.Host = options.Host
 		}
 		if r.Access == entry.OCI {
 			images[key] = r.Image

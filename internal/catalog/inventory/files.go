@@ -67,7 +67,7 @@ func (in *Inventory) AddFiles(ctx context.Context, paths []string, options FileO
 		in.files[lint.Subject(in.catalog().Get(ref))] = file
 	}
 	registry := Registry{Options: entry.Options{Host: cmp.Or(options.Host, "registry.invalid")}}
-	return in.addScan(registry, discovery.Scan(ctx, r.local, discovery.Options{Options: registry.Options}, nil), false)
+	return in.addScan(registry, r.local, discovery.Scan(ctx, r.local, discovery.Options{Options: registry.Options}, nil), false)
 }
 
 // expand replaces each directory without a constructor file by its YAML and JSON files.

@@ -22,6 +22,7 @@ type Inventory struct {
 	objects   snapshot.Objects
 	indexed   *snapshot.Catalog
 	artifacts map[catalog.Ref][]Artifact
+	contents  map[catalog.Ref]content                    // Only those read from files or a registry.
 	stored    map[catalog.Ref]*v1alpha1.ComponentVersion // Only those read from a cluster.
 	problems  []lint.Finding                             // Found while reading.
 	files     map[string]string                          // By the subject of a finding.
@@ -35,6 +36,7 @@ func New(public []string) *Inventory {
 	return &Inventory{
 		objects: snapshot.Objects{Public: slices.Clone(public)}, artifacts: map[catalog.Ref][]Artifact{},
 		stored: map[catalog.Ref]*v1alpha1.ComponentVersion{}, files: map[string]string{}, scanned: map[string]bool{},
+		contents: map[catalog.Ref]content{},
 	}
 }
 

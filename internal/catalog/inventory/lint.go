@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/charts"
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/lint"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
@@ -23,6 +24,9 @@ type LintOptions struct {
 	// set, the needed components are first read from it.
 	Destination         *Inventory
 	DestinationRegistry *Registry
+	// Charts is nil to leave the images of charts unchecked.
+	Charts          charts.Inspector
+	ImageExceptions []string
 }
 
 // A Report is the result of Lint.
@@ -54,8 +58,12 @@ func (in *Inventory) Lint(ctx context.Context, o LintOptions) (Report, error) {
 	if o.Recursive {
 		roots = lint.Reachable(in.catalog(), roots)
 	}
+	faults, err := in.lintImages(ctx, roots, o)
+	if err != nil {
+		return Report{}, err
+	}
 	unavailable, err := in.lintArtifacts(ctx, roots, o)
-	findings = lint.Sorted(slices.Concat(findings, unavailable, in.problemsOf(roots), lint.Check(lint.Input{
+	findings = lint.Sorted(slices.Concat(findings, faults, unavailable, in.problemsOf(roots), lint.Check(lint.Input{
 		Catalog: in.catalog(), Roots: roots, Source: packages, Partial: packages && !o.Recursive, InUse: in.inUse(), Offerings: in.offerings,
 	})))
 	for i := range findings {

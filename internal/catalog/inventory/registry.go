@@ -31,7 +31,7 @@ func (in *Inventory) AddRegistry(ctx context.Context, r Registry) error {
 	if result.Complete && !result.Listed {
 		return fmt.Errorf("%s does not list its repositories: append //COMPONENT:VERSION", r.Host)
 	}
-	return in.addScan(r, result, true)
+	return in.addScan(r, r.Client, result, true)
 }
 
 // AddComponent reads one version, or all if id has none, without their dependencies.
@@ -65,7 +65,7 @@ func (in *Inventory) scan(ctx context.Context, r Registry, components []string, 
 			view.repositories[path], in.scanned[r.Host+"/"+path] = true, tag == ""
 		}
 	}
-	return in.addScan(r, discovery.Scan(ctx, view, discovery.Options{Options: r.Options, SubPath: r.SubPath}, nil), true)
+	return in.addScan(r, r.Client, discovery.Scan(ctx, view, discovery.Options{Options: r.Options, SubPath: r.SubPath}, nil), true)
 }
 
 // A selection hides all of a registry except some repositories and, if set, one tag.
@@ -92,7 +92,7 @@ func (s selection) Tags(ctx context.Context, repository string) ([]string, error
 
 // addScan fails for an incomplete scan, which would make versions appear missing.
 // published is false for local files, whose descriptors and blobs are in no registry yet.
-func (in *Inventory) addScan(r Registry, result discovery.Result, published bool) error {
+func (in *Inventory) addScan(r Registry, from discovery.Registry, result discovery.Result, published bool) error {
 	for _, p := range result.Problems {
 		if !result.Complete && p.Reason.RequestFailed() {
 			return problem.New(p.Reason, "cannot read %s: %s", r.Host, p.Message)
@@ -111,6 +111,9 @@ func (in *Inventory) addScan(r Registry, result discovery.Result, published bool
 		artifacts := entryArtifacts(r.Host, e)
 		if !published {
 			artifacts = slices.DeleteFunc(artifacts, func(a Artifact) bool { return a.Status == "" && (a.blob || a.Resource == "") })
+		}
+		if _, known := in.artifacts[v.Ref]; !known {
+			in.contents[v.Ref] = content{e, r.Options, from}
 		}
 		in.add(v, artifacts)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
@@ -34,6 +35,14 @@ type TaskRequest struct {
 	Values   []byte
 	// Resources locates the entrypoint and the images, by resource name.
 	Resources map[string]Location
+	// Images are the OCI resources other than the entrypoint.
+	Images images.Set
+	// ReleaseName names the Helm release. Templated is true if the values template can be
+	// read from the component's descriptor.
+	ReleaseName string
+	Templated   bool
+	// FirstRenderer asks for the input of render.FirstRenderer.
+	FirstRenderer bool
 }
 
 // Location says from where a resource is pulled.
@@ -134,19 +143,24 @@ func (r TaskRequest) input() (render.Input, error) {
 	resource, location := spec.Resources[name], r.Resources[name]
 	in := render.Input{
 		Renderer: render.Renderer, Component: r.Component, Version: spec.Tag, ManifestDigest: spec.ManifestDigest,
-		Values: r.Values, Userdata: r.Target.Spec.Userdata.Raw, Images: map[string]string{},
+		Values: r.Values, Userdata: r.Target.Spec.Userdata.Raw,
 		Entrypoint: render.Entrypoint{
 			Type: entry.EntrypointType(spec.Entrypoint.Type), Resource: name, Reference: location.reference(),
 			MediaType: resource.MediaType, LocalBlob: resource.Access == v1alpha1.AccessLocalBlob,
 		},
 	}
+	if in.Entrypoint.Type == entry.Helm {
+		in.Helm = r.helm(resource, location)
+	}
+	if !r.FirstRenderer {
+		in.Declared = r.Images
+		return in, nil
+	}
+	in.Renderer, in.Images = render.FirstRenderer, map[string]string{}
 	for key, image := range r.Resources {
 		if kind := spec.Resources[key].Type; key != name && (kind == "ociImage" || kind == "ociArtifact" || kind == "") {
 			in.Images[key] = image.reference()
 		}
-	}
-	if in.Entrypoint.Type == entry.Helm {
-		in.Helm = r.helm(resource, location)
 	}
 	return in, nil
 }
@@ -161,6 +175,13 @@ func (r TaskRequest) helm(chart v1alpha1.ResourceAccess, location Location) rend
 	}
 	if chart.Helm != nil && chart.Helm.ValuesTemplate != nil {
 		helm.ValuesTemplate = *chart.Helm.ValuesTemplate
+	}
+	if r.FirstRenderer {
+		return helm
+	}
+	helm.ReleaseName, helm.Unbound = r.ReleaseName, location.Registry == nil && chart.Access != v1alpha1.AccessLocalBlob
+	if r.Templated && helm.ValuesTemplate != "" {
+		helm.Templated, helm.ValuesTemplate = true, ""
 	}
 	return helm
 }

@@ -12,57 +12,135 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 )
 
 // pulledTypes are the types of resources that a cluster pulls.
 var pulledTypes = []string{"ociImage", "helmChart", "ociArtifact"}
 
-// checkArtifacts returns where the resources of cv are pulled from, by digest. It records
-// problems in n. It contacts only hosts that a usable Registry object names.
-func (g *Gate) checkArtifacts(ctx context.Context, bound boundary, cv *v1alpha1.ComponentVersion, n *Node) (map[string]objects.Location, error) {
-	sources, err := sourceRegistries(ctx, g.Reader, cv)
-	if err != nil {
-		return nil, err
-	}
-	locations := map[string]objects.Location{}
-	var names []string
-	var requests []preflight.Request
-	for _, name := range slices.Sorted(maps.Keys(cv.Spec.Resources)) {
-		resource := cv.Spec.Resources[name]
-		if !needed(cv, name) {
-			continue
-		}
-		location, finding := g.locate(resource, bound.pull, sources)
-		if finding.Reason != "" {
-			n.blockf(finding.Reason, "resource %s: %s", name, finding.Message)
-			continue
-		}
-		locations[name] = location
-		if location.Registry != nil {
-			names, requests = append(names, name), append(requests, g.request(location, resource.Access == v1alpha1.AccessLocalBlob))
-		}
-	}
-	for i, result := range g.Preflight.Check(ctx, requests) {
-		location := locations[names[i]]
-		switch {
-		case result.Err != nil:
-			n.Unknown = cmp.Or(n.Unknown, fmt.Errorf("cannot check %s: %w", reference(location.Image), result.Err))
-		case result.Missing || location.Image.Digest != "" && location.Image.Digest != result.Digest:
-			n.blockf(gate.ArtifactMissing, "resource %s: %s is not in the registry; transfer it", names[i], reference(location.Image))
-		default:
-			location.Image.Digest = result.Digest
-			locations[names[i]] = location
-		}
-	}
-	return locations, nil
+// A resource is a resource of a ComponentVersion on its way through the check.
+type resource struct {
+	objects.Location
+
+	name     string
+	declared v1alpha1.ResourceAccess
+	// finding says why it cannot be pulled.
+	finding gate.Finding
+	// untagged is true if only its digest leads to it.
+	untagged bool
 }
 
+// checkArtifacts sets where the resources of the request's version are pulled from, by
+// digest. It records problems in n. It contacts only hosts that a usable Registry names.
+func (g *Gate) checkArtifacts(ctx context.Context, bound boundary, planned v1alpha1.PlanNode, request *objects.TaskRequest, n *Node) error {
+	cv := request.Version
+	sources, err := sourceRegistries(ctx, g.Reader, cv)
+	if err != nil {
+		return err
+	}
+	var resources []*resource
+	for _, name := range slices.Sorted(maps.Keys(cv.Spec.Resources)) {
+		if r := (&resource{name: name, declared: cv.Spec.Resources[name]}); needed(cv, name) || isOCI(r.declared) {
+			r.Location, r.finding = g.locate(r.declared, bound.pull, sources)
+			resources = append(resources, r)
+		}
+	}
+	g.resolve(ctx, cv, resources, n)
+
+	blob, own := ownRepository(cv)
+	request.Resources, request.Templated = map[string]objects.Location{}, blob != "" && cv.Spec.ManifestDigest != ""
+	for _, r := range resources {
+		d, isImage := r.image(cv, own.SubPath, sources)
+		if isImage {
+			request.Images = append(request.Images, d)
+		}
+		if r.finding.Reason == "" {
+			request.Resources[r.name] = r.Location
+			continue
+		}
+		if !needed(cv, r.name) { // It blocks only if a container uses it.
+			continue
+		}
+		fault := images.Fault{Finding: gate.Finding{Reason: r.finding.Reason, Message: "resource " + r.name + ": " + r.finding.Message}, Images: []string{d.Name()}}
+		excepted, err := g.excepted(ctx, planned, []images.Fault{fault})
+		switch {
+		case err != nil:
+			return err
+		case isImage && excepted:
+			n.faults, n.missing = append(n.faults, fault), append(n.missing, fault)
+		default:
+			n.Findings, n.incomplete = append(n.Findings, fault.Finding), n.incomplete || !isImage
+		}
+	}
+	return nil
+}
+
+// resolve looks up the located resources. It tries the tag of an image first, which
+// usually also confirms the digest.
+func (g *Gate) resolve(ctx context.Context, cv *v1alpha1.ComponentVersion, resources []*resource, n *Node) {
+	pending := slices.DeleteFunc(slices.Clone(resources), func(r *resource) bool { return r.Registry == nil })
+	for len(pending) > 0 {
+		batch, requests := pending, make([]preflight.Request, len(pending))
+		byTag := func(r *resource) bool {
+			return !r.untagged && r.Image.Tag != "" && r.Image.Digest != "" && r.isImage(cv)
+		}
+		for i, r := range batch {
+			location := r.Location
+			if byTag(r) {
+				location.Image.Digest = ""
+			}
+			requests[i] = g.request(location, r.declared.Access == v1alpha1.AccessLocalBlob)
+		}
+		pending = nil
+		for i, result := range g.Preflight.Check(ctx, requests) {
+			switch r := batch[i]; {
+			case result.Err != nil && !needed(cv, r.name) && problem.ReasonOf(result.Err) == problem.AuthenticationFailed:
+				r.finding.Reason = gate.ArtifactMissing // The credentials need not cover it.
+			case result.Err != nil:
+				n.Unknown = cmp.Or(n.Unknown, fmt.Errorf("cannot check %s: %w", reference(r.Image), result.Err))
+			case !result.Missing && cmp.Or(r.Image.Digest, result.Digest) == result.Digest:
+				r.Image.Digest = result.Digest
+			case byTag(r):
+				r.untagged, pending = true, append(pending, r)
+			default:
+				r.finding = gate.Finding{Reason: gate.ArtifactMissing, Message: reference(r.Image) + " is not in the registry; transfer it"}
+			}
+		}
+	}
+}
+
+func (r *resource) isImage(cv *v1alpha1.ComponentVersion) bool {
+	return isOCI(r.declared) && (cv.Spec.Entrypoint == nil || cv.Spec.Entrypoint.ResourceName != r.name)
+}
+
+// image returns the resource as something that a container can use, if it is that.
+func (r *resource) image(cv *v1alpha1.ComponentVersion, prefix string, sources []*v1alpha1.Registry) (images.Declared, bool) {
+	source, err := imageOf(r.declared)
+	d := images.Declared{
+		Resource: r.name, Host: source.Host, Repository: source.Repository, Tag: source.Tag, Digest: source.Digest, Mirror: source.Host,
+		Prefix: prefix, Untagged: r.untagged, Missing: r.finding.Reason != "",
+		Copy: slices.ContainsFunc(append([]*v1alpha1.Registry{r.Registry}, sources...), func(registry *v1alpha1.Registry) bool {
+			return registry != nil && strings.EqualFold(registry.Spec.Hostname, source.Host)
+		}),
+	}
+	if !d.Missing {
+		d.Mirror, d.Digest = r.Image.Host, r.Image.Digest
+	}
+	return d, err == nil && r.isImage(cv)
+}
+
+func isOCI(resource v1alpha1.ResourceAccess) bool {
+	return cmp.Or(resource.Access, v1alpha1.AccessOCI) == v1alpha1.AccessOCI
+}
+
+// needed reports whether a resource must be present even if no container uses it.
 func needed(cv *v1alpha1.ComponentVersion, name string) bool {
 	resource := cv.Spec.Resources[name]
-	// Hand-written ComponentVersions often omit the type of their images.
-	untyped := resource.Type == "" && cmp.Or(resource.Access, v1alpha1.AccessOCI) == v1alpha1.AccessOCI
-	return untyped || slices.Contains(pulledTypes, resource.Type) || cv.Spec.Entrypoint != nil && cv.Spec.Entrypoint.ResourceName == name
+	// Hand-written ComponentVersions often omit or misspell the type of their images.
+	image := isOCI(resource) && (resource.Type == "" || strings.HasSuffix(strings.ToLower(resource.Type), "image"))
+	return image || slices.Contains(pulledTypes, resource.Type) || cv.Spec.Entrypoint != nil && cv.Spec.Entrypoint.ResourceName == name
 }
 
 // locate finds the Registry that serves a resource. Rendering copies a local blob from its

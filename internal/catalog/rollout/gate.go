@@ -21,6 +21,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/registries"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
 
 // A Gate observes plan nodes. It writes nothing and is safe for concurrent use.
@@ -30,6 +32,7 @@ type Gate struct {
 	Registries *registries.Pool
 	Preflight  *preflight.Checker
 	// Strict blocks artifacts on unbound hosts. Otherwise they pass unchecked.
+	// It also makes the faults of rendered images block instead of warn.
 	Strict bool
 }
 
@@ -50,11 +53,28 @@ type Node struct {
 	Desired *v1alpha1.RenderTask
 	// Task is the stored Desired, or nil. It must not be modified.
 	Task *v1alpha1.RenderTask
+	// Renderer and ReleaseName describe Desired as in a plan.Artifact.
+	Renderer, ReleaseName string
+	// Warnings do not block the node.
+	Warnings []string
+
+	// faults are problems of images, to which each Release applies its own exceptions.
+	// withheld is true if they keep the artifact from being published.
+	// missing are those that are known without rendering.
+	faults, missing []images.Fault
+	withheld        bool
+	// request is set if the node can be rendered, at least for a preview. incomplete is
+	// true if it cannot, because more than images is missing.
+	request    *objects.TaskRequest
+	incomplete bool
 }
+
+// Withheld reports whether the node is rendered, but its images fail the check.
+func (n *Node) Withheld() bool { return n.withheld }
 
 // Ready reports whether the node's current input is rendered and may be published.
 func (n *Node) Ready() bool {
-	if n == nil || len(n.Findings) > 0 || n.Unknown != nil || n.Failure != "" {
+	if n == nil || len(n.Findings) > 0 || n.Unknown != nil || n.Failure != "" || n.withheld {
 		return false
 	}
 	return n.Aggregate || n.Digest() != "" && n.Task.DeletionTimestamp == nil &&
@@ -107,9 +127,10 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 		n.checkNotEmptied(target, cv, planned)
 	}
 	request := objects.TaskRequest{Target: target, Registry: bound.render, Version: cv, Component: planned.Component, Instance: planned.Instance}
-	if request.Resources, err = g.checkArtifacts(ctx, bound, cv, n); err != nil {
+	if err := g.checkArtifacts(ctx, bound, planned, &request, n); err != nil {
 		return err
 	}
+	var chosenName string
 	if planned.Instance != "" {
 		release, err := Find[v1alpha1.Release](ctx, g.Reader, ParseRef(planned.Instance))
 		if err != nil {
@@ -118,12 +139,38 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 		if n.Kept = !configures(release, target, cv); n.Kept {
 			return nil
 		}
-		request.Values = release.Spec.Values.Raw
+		request.Values, chosenName = release.Spec.Values.Raw, release.Spec.ReleaseName
 	}
-	if len(n.Findings) > 0 || n.Unknown != nil || n.Aggregate {
+	if n.Unknown != nil || n.Aggregate {
 		return nil //nolint:nilerr // Unknown is part of the node's state.
 	}
-	return g.findTask(ctx, request, n)
+	if cv.Spec.Entrypoint.Type == v1alpha1.EntrypointTypeHelm {
+		if err := g.nameRelease(ctx, target, planned, chosenName, n); err != nil {
+			return err
+		}
+	}
+	if request.ReleaseName = n.ReleaseName; !n.incomplete {
+		n.request = &request
+	}
+	if len(n.Findings) > 0 {
+		return nil
+	}
+	return g.observeTask(ctx, request, planned, n)
+}
+
+// observeTask finds the task of a complete input and checks the images that it rendered.
+func (g *Gate) observeTask(ctx context.Context, request objects.TaskRequest, planned v1alpha1.PlanNode, n *Node) error {
+	if kept, err := g.keepFirstRenderer(ctx, request, planned, n); kept || err != nil {
+		return err
+	}
+	n.Renderer = render.Renderer
+	if err := g.findTask(ctx, request, n); err != nil {
+		return err
+	}
+	g.verify(n, request.Images, reportOf(n.Task))
+	excepted, err := g.excepted(ctx, planned, n.faults)
+	n.withheld = !excepted
+	return err
 }
 
 // configures reports whether the current values of a Release are meant for cv on target.

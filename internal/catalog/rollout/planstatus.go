@@ -71,6 +71,7 @@ func SetPublished(into *v1alpha1.TargetIndex, p plan.Plan) {
 	into.PlanDigest, into.Nodes, into.Releases = p.Digest(), nil, nil
 	for _, n := range p.Nodes {
 		node := v1alpha1.PublishedNode{PlanNode: toNode(n), ArtifactRepository: n.Artifact.Repository, ArtifactDigest: n.Artifact.Digest}
+		node.Renderer, node.ReleaseName = n.Artifact.Renderer, n.Artifact.ReleaseName
 		if a := n.Artifact; a.NamesNamespaces || len(a.Namespaces) > 0 {
 			node.Namespaces = &v1alpha1.RenderedNamespaces{Named: a.NamesNamespaces}
 			for _, namespace := range a.Namespaces {
@@ -98,7 +99,7 @@ func PublishedPlan(target *v1alpha1.Target) plan.Plan {
 			ID:     n.ID, Name: n.Name, Namespace: n.Namespace, Component: n.Component, Version: n.Version, ClusterWide: n.ClusterWide,
 			Instance: n.Instance, DependsOn: slices.Clone(n.DependsOn), Order: int(n.Order), Releases: slices.Clone(n.Releases),
 			IdleSince: cmp.Or(n.UnusedSince, n.DependantRemovedAt, &metav1.Time{}).UTC(),
-			Artifact:  Artifact(n.ArtifactRepository, n.ArtifactDigest, n.Namespaces),
+			Artifact:  withNamespaces(plan.Artifact{Repository: n.ArtifactRepository, Digest: n.ArtifactDigest, Renderer: n.Renderer, ReleaseName: n.ReleaseName}, n.Namespaces),
 		})
 	}
 	for _, r := range target.Status.Index.Releases {
@@ -110,9 +111,13 @@ func PublishedPlan(target *v1alpha1.Target) plan.Plan {
 	return p
 }
 
-// Artifact converts the result of a RenderTask. namespaces may be nil.
-func Artifact(repository, digest string, namespaces *v1alpha1.RenderedNamespaces) plan.Artifact {
-	a := plan.Artifact{Repository: repository, Digest: digest}
+// Artifact returns the artifact of a rendered node.
+func (n *Node) Artifact() plan.Artifact {
+	repository := n.Desired.Spec.BaseURL + "/" + n.Desired.Spec.Repository
+	return withNamespaces(plan.Artifact{Repository: repository, Digest: n.Digest(), Renderer: n.Renderer, ReleaseName: n.ReleaseName}, n.Task.Status.Namespaces)
+}
+
+func withNamespaces(a plan.Artifact, namespaces *v1alpha1.RenderedNamespaces) plan.Artifact {
 	if namespaces != nil {
 		a.NamesNamespaces = namespaces.Named
 		for _, declared := range namespaces.Declared {

@@ -42,6 +42,7 @@ func lintCommand(o *options) *cobra.Command {
 	cmd.Flags().StringArrayVar(&l.registries, "registry", nil, "Also look in this `REGISTRY`; repeatable, implies --recursive")
 	cmd.Flags().StringVar(&l.against, "against", "", "Report what a `DESTINATION` lacks: a registry or namespace/NAME; implies --recursive")
 	cmd.Flags().StringVar(&l.failOn, "fail-on", string(lint.Error), "The lowest `LEVEL` that gives exit code 1: error or warning")
+	cmd.Flags().StringArrayVar(&l.settings.ImageExceptions, "image-exception", nil, "Accept an `IMAGE`, as spec.imageExceptions of a Release does; repeatable")
 	addBuildFlags(cmd, &l.build)
 	l.addFlags(cmd)
 	return cmd
@@ -51,7 +52,7 @@ func (l *linter) run(ctx context.Context, args []string) error {
 	if l.failOn != string(lint.Error) && l.failOn != string(lint.Warning) {
 		return fmt.Errorf("invalid --fail-on %q: use error or warning", l.failOn)
 	}
-	l.inventory = inventory.New(l.public)
+	l.inventory, l.settings.Charts = inventory.New(l.public), l.Charts
 	l.settings.Recursive = l.settings.Recursive || l.registries != nil || l.against != ""
 	if err := l.read(ctx, args); err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/charts"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/version"
 )
@@ -38,6 +39,8 @@ type Environment struct {
 	Now            func() time.Time
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
+	// Charts is nil to leave the images of charts unchecked.
+	Charts charts.Inspector
 }
 
 // options holds the global flags of one invocation.

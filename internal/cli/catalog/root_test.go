@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -10,6 +11,9 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/internal/catalog/charts/engine"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 )
 
 const examples = "../../../examples/catalog/"
@@ -35,6 +39,7 @@ func (s shell) try(t *testing.T, want int, line string) (string, error) {
 	code := Run(t.Context(), strings.Fields(line), Environment{
 		Getenv: func(name string) string { return s.env[name] }, Now: time.Now,
 		Stdin: strings.NewReader(s.stdin), Stdout: &stdout, Stderr: &stderr,
+		Charts: func(_ context.Context, chart images.Chart) (images.Report, error) { return engine.Inspect(chart) },
 	})
 	if code != want {
 		return "", fmt.Errorf("%s: exit code %d, want %d\n%s%s", line, code, want, &stdout, &stderr)

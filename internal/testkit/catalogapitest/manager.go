@@ -12,10 +12,12 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/charts/engine"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/options"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
@@ -27,6 +29,8 @@ func Options() options.Options {
 		Logger: logging.NewNopLogger(), Clock: clock.RealClock{}, Poll: time.Hour,
 		MaxConcurrentReconciles: 8, Limiter: ratelimiter.NewGlobal(2000),
 	}
+	// In this process, which saves building solarctl.
+	o.Charts = func(_ context.Context, chart images.Chart) (images.Report, error) { return engine.Inspect(chart) }
 	o.Settle, o.PruneDelay = 50*time.Millisecond, 200*time.Millisecond
 
 	return o

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/provider-finops/provider-finops/internal/catalog/charts"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries"
 	"github.com/provider-finops/provider-finops/internal/catalog/registries/preflight"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
@@ -23,6 +24,9 @@ type Options struct {
 
 	// Preflight caches which artifacts exist in the registries.
 	Preflight *preflight.Checker
+
+	// Charts lists the images of Helm charts.
+	Charts charts.Inspector
 
 	// Scans tracks the running registry scans.
 	Scans *registries.Scans
@@ -63,7 +67,7 @@ type Options struct {
 	AllConsumerNames bool
 
 	// RegistryBindingStrict blocks a Release whose artifacts are in a registry that
-	// is not bound to the Target.
+	// is not bound to the Target, or whose images fail the check.
 	RegistryBindingStrict bool
 
 	// PruneDelay is how long an unused dependency stays in a Target's index.
@@ -83,6 +87,7 @@ type Options struct {
 func Default() Options {
 	return Options{
 		Preflight:             preflight.New(clock.RealClock{}),
+		Charts:                charts.NewRunner(charts.Solarctl).Inspect,
 		Scans:                 &registries.Scans{},
 		DiscoveryParallelism:  8,
 		ResolveBudget:         resolve.DefaultBudget,

@@ -63,7 +63,13 @@ func (r *Reconciler) deploy(ctx context.Context, s *subject, target *v1alpha1.Ta
 	if d.states, err = r.gate.Evaluate(ctx, target, d.nodes); err != nil {
 		return err
 	}
+	for _, n := range d.nodes {
+		if !d.foreign(n) {
+			r.previews.Explain(ctx, d.states[n.ID])
+		}
+	}
 	observed := observe(d.nodes, d.states, o)
+	s.observeImages(d.nodes, d.states, observed, o)
 	d.hideOthers(observed)
 	if _, due := gate.Evaluate(d.rootID, observed); committed {
 		for _, n := range d.nodes {
@@ -120,7 +126,7 @@ func (d *deployment) hideOthers(observed []gate.Node) {
 		case !d.foreign(n):
 		case d.samePlacement(n):
 			observed[i].Rendered, observed[i].Failure = true, ""
-		case observed[i].Failure != "":
+		case observed[i].Failure != "" || d.states[n.ID].Withheld():
 			observed[i].Failure = "the Release that provides it cannot be rendered"
 		}
 	}
@@ -158,7 +164,9 @@ func (d *deployment) report(observed []gate.Node, o *outcome) bool {
 	}
 	if state := d.states[d.rootID]; state.Task != nil {
 		o.status.RenderTaskRef = &v1alpha1.ObjectReference{Namespace: state.Task.Namespace, Name: state.Task.Name}
-		o.status.ArtifactDigest = state.Digest()
+		if o.status.ArtifactDigest = state.Digest(); state.Withheld() {
+			o.status.ArtifactDigest = ptr.Deref(d.published[d.rootID], v1alpha1.PublishedNode{}).ArtifactDigest
+		}
 	} else if previous := d.previous(o.status.Target); previous != nil && published && state.Unknown != nil {
 		o.status.RenderTaskRef, o.status.ArtifactDigest = previous.RenderTaskRef, previous.ArtifactDigest
 	}

@@ -81,7 +81,7 @@ func newScene() *scene {
 		{ID: "b", Order: 2, DependsOn: []string{"db"}, Releases: []string{"ns/b"}, Instance: "ns/b"},
 	} {
 		ref := v1alpha1.ObjectReference{Name: n.ID}
-		n.Component, n.ComponentVersionRef = n.ID, ref
+		n.Name, n.Component, n.ComponentVersionRef = n.ID, n.ID, ref
 		cv := &v1alpha1.ComponentVersion{ObjectMeta: named(n.ID), Spec: v1alpha1.ComponentVersionSpec{
 			Entrypoint: &v1alpha1.Entrypoint{ResourceName: "chart", Type: v1alpha1.EntrypointTypeHelm},
 			// The gate is not strict, so this unbound host passes without a request.
@@ -118,7 +118,7 @@ func (s *scene) publish(t *testing.T) {
 	for i, n := range s.target.Status.Plan.Nodes[:3] {
 		s.evaluate(t, "a")
 		s.render(s.created[i])
-		index.Nodes = append(index.Nodes, v1alpha1.PublishedNode{PlanNode: n, ArtifactDigest: s.created[i].Status.Artifact.Digest})
+		index.Nodes = append(index.Nodes, v1alpha1.PublishedNode{PlanNode: n, ArtifactDigest: s.created[i].Status.Artifact.Digest, Renderer: "v2"})
 	}
 	s.target.Status.Index = index
 }

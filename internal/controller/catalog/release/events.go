@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -33,6 +34,11 @@ func changes(stored, next *v1alpha1.Release, outcomes []*outcome) []event.Event 
 		if !slices.ContainsFunc(events, func(e event.Event) bool { return e.Reason == reason }) {
 			events = append(events, event.Warning(reason, errors.New(o.describe(t.Message))))
 		}
+	}
+	if i := slices.IndexFunc(next.Status.Targets, func(t v1alpha1.ReleaseTargetStatus) bool {
+		return len(t.Warnings) > 0 && !slices.Equal(before[t.Target].Warnings, t.Warnings)
+	}); i >= 0 {
+		events = append(events, event.Warning("RenderWarning", errors.New(outcomes[i].describe(strings.Join(next.Status.Targets[i].Warnings, "; ")))))
 	}
 
 	published := func(r *v1alpha1.Release) bool {

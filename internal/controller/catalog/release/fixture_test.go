@@ -43,15 +43,17 @@ type fixture struct {
 	// cacheClock expires the results of the artifact preflight.
 	cacheClock *clocktesting.FakeClock
 	options    options.Options
+	setups     []catalogapitest.SetupFunc
 	manager    *catalogapitest.Manager
 }
 
-func newFixture(t *testing.T) *fixture {
+func newFixture(t *testing.T, more ...catalogapitest.SetupFunc) *fixture {
 	t.Helper()
 	t.Parallel()
 	c := catalogapitest.Client(t)
 	f := &fixture{
 		t: t, c: c, ns: catalogapitest.Namespace(t, c), tenant: catalogapitest.Namespace(t, c), options: catalogapitest.Options(),
+		setups:   append(more, lock.Setup, target.Setup, rendertask.Setup, registrybinding.Setup, release.Setup),
 		registry: registrytest.Start(t, registrytest.Options{}), cacheClock: clocktesting.NewFakeClock(time.Unix(1, 0)),
 	}
 	f.proxy, f.options.PublishGrace = f.registry.Proxy(t), 100*time.Millisecond
@@ -64,7 +66,7 @@ func newFixture(t *testing.T) *fixture {
 // start runs the controllers with empty caches.
 func (f *fixture) start() {
 	f.options.Preflight = preflight.New(f.cacheClock)
-	f.manager = catalogapitest.Start(f.t, f.options, []string{f.ns, f.tenant}, lock.Setup, target.Setup, rendertask.Setup, registrybinding.Setup, release.Setup)
+	f.manager = catalogapitest.Start(f.t, f.options, []string{f.ns, f.tenant}, f.setups...)
 }
 
 func (f *fixture) named(name string) metav1.ObjectMeta {
@@ -109,12 +111,18 @@ func (f *fixture) manifests(content string) v1alpha1.ResourceAccess {
 
 // deploy creates cv and a Release of it that is bound to the Target.
 func (f *fixture) deploy(cv *v1alpha1.ComponentVersion, changes ...func(*v1alpha1.Release)) *v1alpha1.Release {
+	catalogapitest.Create(f.t, f.c, cv)
+	return f.bind(cv, changes...)
+}
+
+// bind is like deploy for a version that exists, or will.
+func (f *fixture) bind(cv *v1alpha1.ComponentVersion, changes ...func(*v1alpha1.Release)) *v1alpha1.Release {
 	r := &v1alpha1.Release{ObjectMeta: f.named(cv.Spec.ComponentRef.Name)}
 	r.Spec.ComponentVersionRef = v1alpha1.ObjectReference{Namespace: f.ns, Name: cv.Name}
 	for _, change := range changes {
 		change(r)
 	}
-	catalogapitest.Create(f.t, f.c, cv, r, &v1alpha1.ReleaseBinding{ObjectMeta: r.ObjectMeta, Spec: v1alpha1.ReleaseBindingSpec{
+	catalogapitest.Create(f.t, f.c, r, &v1alpha1.ReleaseBinding{ObjectMeta: r.ObjectMeta, Spec: v1alpha1.ReleaseBindingSpec{
 		ReleaseRef: v1alpha1.LocalObjectReference{Name: r.Name}, TargetRef: v1alpha1.ObjectReference{Namespace: f.ns, Name: "edge"},
 	}})
 	return r

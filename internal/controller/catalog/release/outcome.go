@@ -25,6 +25,8 @@ type outcome struct {
 	kept bool
 	// downgraded is true if everything in the allow-downgrade annotation is published.
 	downgraded bool
+	// unverified is true if the images of a rendered node are not listed yet.
+	unverified bool
 	// err is a failed request, which the Synced condition reports.
 	err error
 

@@ -34,6 +34,7 @@ const parallelTargets = 8
 type Reconciler struct {
 	client   client.Client
 	gate     *rollout.Gate
+	previews *rollout.Previewer
 	options  options.Options
 	statuses *reconciler.StatusWriter
 	events   event.Recorder

@@ -83,7 +83,7 @@ func TestPreflight(t *testing.T) {
 	catalogapitest.Update(t, f.c, app, func() { app.Spec.Priority++ }) // Saves waiting for the requeue.
 	f.awaitReady(app)
 	if !slices.ContainsFunc(f.tasks(), func(task v1alpha1.RenderTask) bool {
-		return strings.Contains(string(task.Spec.Input.Raw), mirror.Config.Host+"/web@sha256:")
+		return strings.Contains(string(task.Spec.Input.Raw), `"mirror":"`+mirror.Config.Host) && strings.Contains(string(task.Spec.Input.Raw), `{"digest":"sha256:`)
 	}) {
 		t.Error("no task has the mirror's image by digest")
 	}

@@ -34,6 +34,7 @@ func Gate(mgr ctrl.Manager, o options.Options) *rollout.Gate {
 func Setup(mgr ctrl.Manager, o options.Options) error {
 	r := &Reconciler{
 		client: mgr.GetClient(), gate: Gate(mgr, o), options: o,
+		previews: rollout.NewPreviewer(rollout.Renderer{Reader: mgr.GetClient(), Registries: o.Registries, Charts: o.Charts, RequireSignedLabels: o.RequireSignedLabels}),
 		statuses: reconciler.NewStatusWriter(mgr.GetClient()), events: reconciler.Recorder(mgr, name),
 		timer: clock.RealClock{}, creating: cache.NewExpiring(), memos: map[catalog.Ref]*memo{},
 		subscriptions: &subscriptions{mgr: mgr, options: o},

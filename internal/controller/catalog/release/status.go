@@ -85,8 +85,11 @@ func listTargets(outcomes []*outcome) []v1alpha1.ReleaseTargetStatus {
 		for _, b := range t.Blocking {
 			used += len(b.Message) + len(b.Component) + len(b.Version) + len(b.RequiredBy) + 100 // With the reason and JSON keys.
 		}
+		for _, warning := range t.Warnings {
+			used += len(warning)
+		}
 		if used > maxDetailBytes {
-			t.Message, t.Blocking = "", nil
+			t.Message, t.Blocking, t.Warnings = "", nil, nil
 		}
 	}
 	return listed
@@ -119,6 +122,7 @@ func (s *subject) setConditions(release *v1alpha1.Release, outcomes []*outcome) 
 		synced = v1alpha1.False(v1alpha1.TypeSynced, string(xpv2.ReasonReconcileError), outcomes[i].describe(outcomes[i].err.Error()))
 	}
 	release.Report(s.resolved, dependencies, rendered, published, ready, synced)
+	setImagesVerified(release, outcomes)
 
 	if i := slices.IndexFunc(outcomes, func(o *outcome) bool { return o.verdict.Conflict != "" }); i >= 0 {
 		o := outcomes[i]

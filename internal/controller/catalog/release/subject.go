@@ -42,7 +42,7 @@ func (r *Reconciler) load(ctx context.Context, release *v1alpha1.Release) (*subj
 
 // fingerprint changes whenever the subject invalidates the outcomes of all Targets.
 func (s *subject) fingerprint() string {
-	parts := []any{s.release.UID, s.release.Generation, s.release.Annotations[v1alpha1.AnnotationAllowDowngrade], s.component, s.blocked == nil}
+	parts := []any{s.release.UID, s.release.Generation, s.release.Annotations[v1alpha1.AnnotationAllowDowngrade], s.release.Annotations[v1alpha1.AnnotationRenderAgain], s.component, s.blocked == nil}
 	if s.root != nil {
 		parts = append(parts, s.root.Generation, s.root.Status.LockDigest)
 	}

@@ -114,11 +114,19 @@ func (r *Reconciler) dryRun(ctx context.Context, s *subject, target *v1alpha1.Ta
 			ComponentVersionRef: objects.Reference(e.Ref, target.Namespace), DependsOn: e.Requires,
 		})
 	}
+	for i := range nodes {
+		nodes[i].Releases = []string{objects.Ref(s.release).String()} // For its exceptions.
+	}
 	states, err := r.gate.Evaluate(ctx, target, nodes)
 	if err != nil {
 		return err
 	}
+	r.previews.DryRun(ctx, r.gate, states[s.component], s.release.Spec.Values.Raw, s.release.Spec.ReleaseName)
+	for _, n := range nodes[1:] {
+		r.previews.DryRun(ctx, r.gate, states[n.ID], nil, "")
+	}
 	observed := observe(nodes, states, o)
+	s.observeImages(nodes, states, observed, o)
 	for i := range observed {
 		observed[i].Rendered = true
 	}

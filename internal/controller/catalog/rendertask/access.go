@@ -16,8 +16,7 @@ import (
 )
 
 const (
-	// notGranted means that a task asks for something that its Target may not use.
-	notGranted problem.Reason = v1alpha1.ReasonNotGranted
+	notGranted = rollout.ReasonNotGranted
 
 	maxRepositoryLength = 255
 )
@@ -115,30 +114,4 @@ func (e *external) plannedTarget(ctx context.Context, j *job) (*v1alpha1.Target,
 		return nil, problem.New(notGranted, "ComponentVersion %s is not in the plan of Target %s; bind a Release that needs it", j.ComponentVersion, j.Target)
 	}
 	return target, nil
-}
-
-// origin returns the client and the repository from which the entrypoint is read. The
-// ComponentVersion decides both.
-func (e *external) origin(ctx context.Context, j *job, target *v1alpha1.Target) (*oci.Client, string, error) {
-	cv, err := rollout.Find[v1alpha1.ComponentVersion](ctx, e.cache, j.ComponentVersion)
-	if err != nil {
-		return nil, "", problem.From(err)
-	}
-	if cv == nil || cv.Spec.Entrypoint == nil {
-		return nil, "", problem.New(problem.NotFound, "ComponentVersion %s does not exist or has no entrypoint", j.ComponentVersion)
-	}
-	location, err := rollout.Locate(ctx, e.cache, target, cv, cv.Spec.Entrypoint.ResourceName)
-	if err != nil {
-		return nil, "", problem.New(notGranted, "%v", err)
-	}
-	want := location.Image
-	got, _ := j.input.Entrypoint.Location()
-	if got.Host != want.Host || got.Repository != want.Repository || want.Digest != "" && got.Digest != want.Digest {
-		return nil, "", problem.New(notGranted, "spec.input.entrypoint must be the entrypoint of ComponentVersion %s", j.ComponentVersion)
-	}
-	registry, err := e.options.Registries.Client(ctx, location.Registry)
-	if err != nil {
-		return nil, "", problem.From(err)
-	}
-	return registry, want.Repository, nil
 }

@@ -2,12 +2,16 @@ package rendertask
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/charts"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
 
 // Observe compares the registry with the recorded digests. A registry that does not
@@ -34,8 +38,31 @@ func (e *external) Observe(ctx context.Context, task *v1alpha1.RenderTask) (mana
 	upToDate := digest == task.Status.Artifact.Digest
 	if upToDate {
 		reportRendered(task)
+		err = e.listImages(ctx, task)
 	}
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: upToDate}, nil
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: upToDate}, err
+}
+
+// listImages adds the images to a task of the first renderer, without changing its artifact.
+func (e *external) listImages(ctx context.Context, task *v1alpha1.RenderTask) error {
+	if task.Status.Images != nil {
+		return nil
+	}
+	j, err := newJob(task)
+	if err != nil {
+		return err
+	}
+	out, err := e.render(ctx, j, true)
+	switch reason := problem.ReasonOf(err); {
+	case err == nil:
+		task.Status.Images = rollout.ToImages(out.Images)
+	case reason == notGranted: // The version has left the plan, or its registry is not bound.
+	case reason == render.Failed && !errors.Is(err, charts.ErrTimeout):
+		task.Status.Images = &v1alpha1.RenderedImages{Error: err.Error()}
+	default:
+		return err
+	}
+	return nil
 }
 
 // resolve returns the digest of the task's tag. It fails with NotFound if the tag or the

@@ -8,6 +8,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/reconciler/managed"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/clients/oci"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
@@ -47,7 +48,8 @@ func (e *external) renderAndPush(ctx context.Context, task *v1alpha1.RenderTask)
 		reportFailure(task, problem.PushFailed, err)
 		return err
 	}
-	out, err := e.render(ctx, j)
+	// The check must not keep an artifact of the first renderer from being restored.
+	out, err := e.render(ctx, j, j.input.Renderer != render.FirstRenderer)
 	if reason := problem.ReasonOf(err); reason == render.Failed || reason == render.UnsupportedEntrypoint {
 		e.reject(task, err)
 		return nil
@@ -64,31 +66,16 @@ func (e *external) renderAndPush(ctx context.Context, task *v1alpha1.RenderTask)
 	return nil
 }
 
-func (e *external) render(ctx context.Context, j *job) (*render.Output, error) {
+func (e *external) render(ctx context.Context, j *job, inspect bool) (*render.Output, error) {
 	target, err := e.plannedTarget(ctx, j)
 	if err != nil {
 		return nil, err
 	}
-	// The lock is released during requests, so that a slow registry blocks no other task.
-	e.unpacking.Lock()
-	defer e.unpacking.Unlock()
-	fetch := func(digest string, limit int64, isManifest bool) ([]byte, error) {
-		e.unpacking.Unlock()
-		defer e.unpacking.Lock()
-		registry, repository, err := e.origin(ctx, j, target)
-		if err != nil {
-			return nil, err
-		}
-		if isManifest {
-			manifest, err := registry.Manifest(ctx, repository, digest)
-			return manifest.Data, err
-		}
-		return registry.Blob(ctx, repository, digest, limit)
+	renderer := rollout.Renderer{Reader: e.cache, Registries: e.options.Registries, RequireSignedLabels: e.options.RequireSignedLabels}
+	if inspect {
+		renderer.Charts = e.options.Charts
 	}
-	return render.Render(j.input, render.Source{
-		Manifests: func(digest string, limit int64) ([]byte, error) { return fetch(digest, limit, true) },
-		Blobs:     func(digest string, limit int64) ([]byte, error) { return fetch(digest, limit, false) },
-	})
+	return renderer.Render(ctx, target, j.ComponentVersion, j.input)
 }
 
 // push also tags the chart, because registries collect untagged manifests as garbage.

@@ -48,8 +48,6 @@ type external struct {
 	rejections *lru.Cache
 	// repositories keeps one task from deleting content while another pushes the same.
 	repositories keymutex.KeyMutex
-	// unpacking lets one task at a time expand its content, to bound memory.
-	unpacking sync.Mutex
 }
 
 // Setup adds the RenderTask controller to the manager.

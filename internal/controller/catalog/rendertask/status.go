@@ -2,6 +2,7 @@ package rendertask
 
 import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
@@ -19,6 +20,9 @@ func recordOutput(task *v1alpha1.RenderTask, out *render.Output) {
 	status.Namespaces = &v1alpha1.RenderedNamespaces{Named: out.Namespaces.Named}
 	for _, declared := range out.Namespaces.Declared {
 		status.Namespaces.Declared = append(status.Namespaces.Declared, v1alpha1.DeclaredNamespace(declared))
+	}
+	if out.Images != nil {
+		status.Images = rollout.ToImages(out.Images)
 	}
 	reportRendered(task)
 }

@@ -39,7 +39,7 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *ro
 	t.Report(registryResolved)
 	e.waitingSince = cmp.Or(t.Status.WaitingSince, e.timestamp())
 	ready, published := readyArtifacts(nodes), collected.Input.Published
-	for e.selectNext(t, collected, result, ready, failedReleases(used, nodes)) {
+	for e.selectNext(t, collected, result, ready, e.failedReleases(ctx, used, nodes)) {
 		if !mayPush(t) {
 			reportUnpublished(t, v1alpha1.ReasonObserveOnly, "spec.managementPolicies does not allow publishing")
 			return false, nil
@@ -91,17 +91,18 @@ func readyArtifacts(nodes map[string]*rollout.Node) map[string]plan.Artifact {
 		case n.Aggregate:
 			ready[id] = plan.Artifact{}
 		default:
-			ready[id] = rollout.Artifact(n.Desired.Spec.BaseURL+"/"+n.Desired.Spec.Repository, n.Digest(), n.Task.Status.Namespaces)
+			ready[id] = n.Artifact()
 		}
 	}
 	return ready
 }
 
 // failedReleases returns the Releases that need a node which is known not to render.
-func failedReleases(planned []v1alpha1.PlanNode, nodes map[string]*rollout.Node) sets.Set[string] {
+func (e *external) failedReleases(ctx context.Context, planned []v1alpha1.PlanNode, nodes map[string]*rollout.Node) sets.Set[string] {
 	failed := sets.New[string]()
 	for _, p := range planned {
 		n := nodes[p.ID]
+		failed.Insert(e.gate.Refusing(ctx, p, n)...)
 		// NotResolved also shows between the two writes that update a lock.
 		blocked := slices.ContainsFunc(n.Findings, func(f gate.Finding) bool { return f.Reason != gate.NotResolved })
 		if blocked || n.Failure != "" || n.Unknown != nil && !errors.Is(n.Unknown, preflight.ErrPending) {

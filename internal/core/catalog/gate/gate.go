@@ -31,6 +31,9 @@ const (
 	Unrenderable           Reason = "Unrenderable"
 	ArtifactMissing        Reason = "ArtifactMissing"
 	RegistryNotBound       Reason = "RegistryNotBound"
+	ImageNotDeclared       Reason = "ImageNotDeclared"
+	ImageNotRedirected     Reason = "ImageNotRedirected"
+	ImagesUnchecked        Reason = "ImagesUnchecked"
 	DependencyRenderFailed Reason = "DependencyRenderFailed"
 	RegistryUnreachable    Reason = "RegistryUnreachable"
 	WaitingForDependencies Reason = "WaitingForDependencies"
@@ -41,6 +44,7 @@ const (
 var precedence = []Reason{
 	MissingDependency, NotResolved, DependencyConflict, CyclicDependency, NotBound, PlanPending,
 	DowngradeRequired, NotGranted, Unrenderable, ArtifactMissing, RegistryNotBound,
+	ImageNotDeclared, ImageNotRedirected, ImagesUnchecked,
 	DependencyRenderFailed, RegistryUnreachable, WaitingForDependencies, AllReady, NoDependencies,
 }
 

@@ -3,11 +3,11 @@ package images
 // A Chart is a Helm chart with what its templates need.
 type Chart struct {
 	// Archive is the output of helm package.
-	Archive     []byte
-	ReleaseName string
+	Archive     []byte `json:"archive"`
+	ReleaseName string `json:"releaseName"`
 	// Values are YAML documents. Later ones take precedence.
-	Values   []string
-	Declared Set
+	Values   []string `json:"values"`
+	Declared Set      `json:"declared"`
 }
 
 // An Inspector runs the templates of a chart and reports the images in their output. A

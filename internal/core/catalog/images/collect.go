@@ -21,23 +21,25 @@ const (
 // A Use is an image reference in a rendered object.
 type Use struct {
 	// Object is the kind and name, and Container the container or volume, of the first use.
-	Object, Container string
+	Object    string `json:"object"`
+	Container string `json:"container"`
 	// Image is the reference as written, and Pulls the one that the cluster gets.
-	Image, Pulls string
+	Image string `json:"image"`
+	Pulls string `json:"pulls"`
 	// Hook is true in a Helm hook.
-	Hook bool
+	Hook bool `json:"hook,omitempty"`
 	// Fixed is true where Flux's post-renderer cannot replace the image.
-	Fixed bool
+	Fixed bool `json:"fixed,omitempty"`
 	// Optional is true if a chart has it only on a cluster with an additional API.
-	Optional bool
+	Optional bool `json:"optional,omitempty"`
 }
 
 // A Report lists the images of a component's objects.
 type Report struct {
-	Uses     []Use
-	Warnings []string
+	Uses     []Use    `json:"uses,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
 	// Error says why the list is incomplete.
-	Error string
+	Error string `json:"error,omitempty"`
 }
 
 // Warnf adds a warning unless the report has it already, or has 20.

@@ -56,7 +56,7 @@ func (d Declared) Serves(reference string) bool {
 		return false
 	}
 	if image.Digest != "" {
-		return image.Digest == d.Digest
+		return image.Digest == cmp.Or(d.Digest, image.Digest)
 	}
 	return !d.Untagged && (d.Tag != "" || d.Digest == "") && cmp.Or(image.Tag, "latest") == cmp.Or(d.Tag, "latest")
 }
@@ -112,7 +112,12 @@ func (s Set) Match(reference string, all []Use) (Declared, error) {
 	case len(found) > 0:
 	case image.Digest != "": // Equal digests are the same image in any repository.
 		found = s.filter(func(d Declared) bool { return d.Digest == image.Digest })
-		found = found[:min(len(found), 1)]
+		if len(found) == 0 { // Without a registry, the digest of a declared tag is not known.
+			found = same.filter(func(d Declared) bool { return d.Digest == "" && (image.Tag == "" || d.Tag == image.Tag) })
+		}
+		if found = found[:min(len(found), 1)]; len(found) == 1 {
+			found[0].Digest = image.Digest
+		}
 	case image.Tag == "":
 		found = same
 	case len(same) == 1 && same[0].Tag == "" && same[0].Digest != "" && !s.hasOtherTag(same[0], image.Tag, all):

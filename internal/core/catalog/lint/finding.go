@@ -28,6 +28,7 @@ const (
 	InvalidSetting     Code = "L011" // invalid label, resource type or values template
 	NotLockable        Code = "L012" // no lock for another reason, such as an unapproved downgrade
 	RegistryFailed     Code = "L013" // a Registry cannot be read; only in a namespace
+	UndeclaredImage    Code = "L020" // a container's image is invalid, is not declared with that tag, or cannot be redirected
 )
 
 // Warnings.
@@ -48,6 +49,8 @@ const (
 	UnknownLabel        Code = "L114" // a catalog label is misspelled or in the wrong place
 	NotDeployed         Code = "L115" // a resource that may hold something to install is not deployed
 	ContentConflict     Code = "L116" // two copies of a version differ
+	ImageElsewhere      Code = "L120" // an image is named where it is not redirected, or only some clusters or upgrades use it
+	ImagesUnchecked     Code = "L121" // the chart or the manifests cannot be rendered or installed with the component's own values
 	OfferingMismatch    Code = "L301" // an Offering's "requiredOfferings" and its component's dependencies disagree
 )
 

@@ -56,6 +56,10 @@ type Node struct {
 type Artifact struct {
 	Repository string `json:"repository"` // host/path.
 	Digest     string `json:"digest"`
+	// Renderer is empty for the first version of the output format. ReleaseName is the
+	// name of the Helm release in later ones.
+	Renderer    string `json:"renderer,omitempty"`
+	ReleaseName string `json:"releaseName,omitempty"`
 
 	// NamesNamespaces reports whether the manifests choose their own namespaces.
 	NamesNamespaces bool        `json:"namesNamespaces,omitempty"`

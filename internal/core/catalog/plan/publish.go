@@ -40,16 +40,23 @@ type rendering struct {
 
 // usableArtifacts returns the ready artifacts, and the published ones of dependencies
 // that desired replaces. The latter are needed if the replacement has to wait.
-func usableArtifacts(published, desired Plan, ready map[string]Artifact) map[rendering]Artifact {
-	artifacts, nodes := map[rendering]Artifact{}, desired.byID()
+func usableArtifacts(published, desired Plan, ready map[string]Artifact) map[rendering]*Artifact {
+	artifacts, nodes := map[rendering]*Artifact{}, desired.byID()
 	for _, n := range published.Nodes {
 		if next := nodes[n.ID]; n.Instance == "" && next != nil && (next.Source != n.Source || next.Instance != "") {
-			artifacts[rendering{n.Source, "", n.ID}] = n.Artifact
+			artifacts[rendering{n.Source, "", n.ID}] = &n.Artifact
 		}
 	}
 	for _, n := range desired.Nodes {
-		if artifact, ok := ready[n.ID]; ok && len(n.Releases) > 0 {
-			artifacts[rendering{n.Source, n.Instance, ""}] = artifact
+		if len(n.Releases) == 0 {
+			continue
+		}
+		// Nodes of one version can differ in their renderer, Helm release name and image
+		// exceptions. One that is not ready gets nil, so that it cannot borrow an artifact.
+		own := rendering{n.Source, n.Instance, n.ID}
+		artifacts[own] = nil
+		if artifact, ok := ready[n.ID]; ok {
+			artifacts[own], artifacts[rendering{n.Source, n.Instance, ""}] = &artifact, &artifact
 		}
 	}
 	return artifacts
@@ -87,7 +94,7 @@ func restrict(in Input, desired Plan, ready map[string]Artifact, active map[stri
 }
 
 // attach returns a copy of the plan with artifacts, and the nodes that have none.
-func attach(result Result, published Plan, rendered map[rendering]Artifact) (Plan, []Node) {
+func attach(result Result, published Plan, rendered map[rendering]*Artifact) (Plan, []Node) {
 	p := Plan{Nodes: slices.Clone(result.Plan.Nodes), Releases: slices.Clone(result.Plan.Releases)}
 	accepted, byName := result.accepted(), map[string]Node{}
 	for _, n := range published.Nodes {
@@ -99,15 +106,15 @@ func attach(result Result, published Plan, rendered map[rendering]Artifact) (Pla
 		// The root of a Release that was not accepted keeps its artifact, because the
 		// Release's current values may be meant for another version.
 		kept := !n.neededBy(accepted) || (n.Instance != "" && !accepted[n.Instance])
-		artifact, ok := rendered[rendering{n.Source, n.Instance, ""}]
-		if !ok {
-			artifact, ok = rendered[rendering{n.Source, n.Instance, n.ID}]
+		artifact, own := rendered[rendering{n.Source, n.Instance, n.ID}]
+		if shared := rendered[rendering{n.Source, n.Instance, ""}]; !own && shared != nil && (before.Artifact.Digest == "" || before.Artifact.ReleaseName == shared.ReleaseName) {
+			artifact = shared
 		}
 		switch {
 		case before.Source == n.Source && kept:
 			p.Nodes[i].Artifact = before.Artifact
-		case ok:
-			p.Nodes[i].Artifact = artifact
+		case artifact != nil:
+			p.Nodes[i].Artifact = *artifact
 		default:
 			missing = append(missing, n)
 		}

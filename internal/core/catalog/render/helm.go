@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -10,16 +11,28 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/values"
 )
 
-// helm writes a HelmRelease for Flux to install. The chart's templates are not run
-// here, because they can depend on the time, random numbers and the cluster.
+// helm writes a HelmRelease for Flux to install. The output of the chart's templates
+// is only inspected, because it can depend on the time, random numbers and the cluster.
 func (r *renderer) helm() error {
 	name := artifact.Name(r.in.Component)
-	remediation := object{"remediation": object{"retries": 3}}
-	spec := object{"interval": artifact.Interval, "releaseName": name, "install": remediation, "upgrade": remediation}
-	if err := r.addValues(name, spec); err != nil {
+	action := object{"remediation": object{"retries": 3}}
+	spec := object{"interval": artifact.Interval, "releaseName": name, "install": action, "upgrade": action}
+	if r.in.Renderer != FirstRenderer {
+		// By default, Flux installs the files in crds/ once and never upgrades them.
+		action["crds"] = "CreateReplace"
+		spec["releaseName"] = cmp.Or(r.in.Helm.ReleaseName, ReleaseName(r.in.Component))
+	}
+	template, err := r.templateOutput()
+	if err != nil {
+		return err
+	}
+	if err := r.addValues(name, spec, template); err != nil {
 		return err
 	}
 	if err := r.addChart(name, spec); err != nil {
+		return err
+	}
+	if err := r.inspectChart(spec, template); err != nil {
 		return err
 	}
 	r.files["helmrelease.yaml"] = artifact.YAML(object{"apiVersion": "helm.toolkit.fluxcd.io/v2", "kind": "HelmRelease", "metadata": object{"name": name}, "spec": spec})
@@ -60,7 +73,7 @@ func (r *renderer) addChart(name string, release object) error {
 
 // addValues puts the component's values into a ConfigMap and the Release's inline,
 // where they take precedence. The hash in the ConfigMap's name triggers upgrades.
-func (r *renderer) addValues(name string, release object) error {
+func (r *renderer) addValues(name string, release object, template string) error {
 	inline, err := decodeObject(r.in.Values)
 	if err != nil {
 		return fmt.Errorf("invalid spec.values of the Release: %w", err)
@@ -68,7 +81,6 @@ func (r *renderer) addValues(name string, release object) error {
 	if len(inline) > 0 {
 		release["values"] = inline
 	}
-	template := r.in.Helm.ValuesTemplate
 	if template == "" {
 		return nil
 	}

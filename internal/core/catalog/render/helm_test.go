@@ -33,8 +33,9 @@ func layoutOf(t testing.TB, separator string) artifact.Files {
 	return files
 }
 
-func TestHelm(t *testing.T) {
+func TestHelmOfTheFirstRenderer(t *testing.T) {
 	in, _ := local(entry.Helm, nil)
+	in.Renderer = FirstRenderer
 	in.Entrypoint.LocalBlob, in.Entrypoint.Reference = false, "registry/app@"+someDigest
 	in.Helm = Helm{Access: artifact.Access{Insecure: true, PullSecret: "pull", CertSecret: "ca"}, ValuesTemplate: "image: a"}
 	in.Values = []byte(`{"replicas": 2.0, "debug": "on", "probe": null}`)
@@ -87,6 +88,13 @@ kind: ConfigMap
 metadata:
   name: NAME-2413bd72
 `)
+}
+
+// The hashes are from sha256sum.
+func TestReleaseName(t *testing.T) {
+	check.Equal(t, ReleaseName("github.com/kubernetes/ingress-nginx"), "ingress-nginx-1cb269")
+	check.Equal(t, ReleaseName("example.com/3scale"), "scale-76f36b")
+	check.Equal(t, len(ReleaseName(strings.Repeat("a", 255))), 31)
 }
 
 func TestLocalCharts(t *testing.T) {

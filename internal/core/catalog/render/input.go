@@ -10,10 +10,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 )
 
-// Renderer is the version of the output format. Changing it renders every component again.
-const Renderer = "v1"
+// The versions of the output format. A published artifact keeps its version until another
+// part of its input changes.
+const (
+	Renderer      = "v2"
+	FirstRenderer = "v1"
+)
 
 // Input is everything on which the output depends. It names no Release and no
 // namespace to deploy to, so all users of a dependency compute the same Input.
@@ -23,9 +28,11 @@ type Input struct {
 	Version        string     `json:"version"`
 	ManifestDigest string     `json:"manifestDigest,omitempty"`
 	Entrypoint     Entrypoint `json:"entrypoint,omitzero"`
-	// Images maps resource names to the references from which the cluster pulls them.
-	Images map[string]string `json:"images,omitempty"`
-	Helm   Helm              `json:"helm,omitzero"`
+	// Declared has the other OCI resources. FirstRenderer has Images instead, which maps
+	// resource names to the references from which the cluster pulls them.
+	Declared images.Set        `json:"declared,omitempty"`
+	Images   map[string]string `json:"images,omitempty"`
+	Helm     Helm              `json:"helm,omitzero"`
 	// Values override the values of a Helm chart.
 	Values   json.RawMessage `json:"values,omitempty"`
 	Userdata json.RawMessage `json:"userdata,omitempty"`
@@ -50,8 +57,22 @@ type Helm struct {
 	// Repository is the host/path to which a local blob is copied, because Flux
 	// cannot pull a bare blob.
 	Repository string `json:"repository,omitempty"`
-	// ValuesTemplate is the YAML output of the component's values template.
+	// Templated is true if the component's descriptor has a values template to run.
+	// Otherwise, ValuesTemplate can hold the YAML output of one.
+	Templated      bool   `json:"templated,omitempty"`
 	ValuesTemplate string `json:"valuesTemplate,omitempty"`
+	// ReleaseName defaults to the result of the function ReleaseName.
+	ReleaseName string `json:"releaseName,omitempty"`
+	// Unbound is true if the chart is in a registry that may not be contacted.
+	Unbound bool `json:"unbound,omitempty"`
+}
+
+// ReleaseName returns a Helm release name of at most 31 characters, which leaves room for
+// the suffixes of a chart's objects. The hash separates components with the same last name.
+func ReleaseName(component string) string {
+	// The name of a Service must start with a letter.
+	name := strings.TrimLeft(artifact.Slug(path.Base(component), 24), "-0123456789")
+	return cmp.Or(name, "chart") + "-" + artifact.Hash(component)[:6]
 }
 
 // CopiesChart reports whether rendering produces a chart for Helm.Repository.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 )
 
 const (
@@ -36,24 +37,39 @@ func (r *renderer) manifests() error {
 	} else if len(content) > artifact.MaxBytes {
 		return artifact.ErrTooLarge
 	}
-	set := manifestSet{files: r.files, namespaces: &r.out.Namespaces, seen: map[objectID]bool{}, images: map[string]bool{}}
+	set, err := r.collect(sources, nil)
+	// The meaning of a tag can depend on the tags in later objects.
+	if err == nil && slices.ContainsFunc(set.report.Uses, func(u images.Use) bool { return u.Pulls != r.in.Declared.Redirect(u.Image, set.report.Uses) }) {
+		set, err = r.collect(sources, set.report.Uses)
+	}
+	if err != nil {
+		return err
+	}
+	r.files, r.out.Namespaces, r.out.Images = set.files, set.namespaces, &set.report
+	kustomization := r.files.Kustomization()
+	if r.in.Renderer == FirstRenderer {
+		err = r.addFirstRules(kustomization, set)
+	}
+	r.files[artifact.KustomizationFile] = artifact.YAML(kustomization)
+	return err
+}
+
+func (r *renderer) collect(sources artifact.Files, known []images.Use) (*manifestSet, error) {
+	set := &manifestSet{files: artifact.Files{}, seen: map[objectID]bool{}, declared: r.in.Declared, known: known}
+	if r.in.Renderer == FirstRenderer {
+		set.names = map[string]bool{}
+	}
 	for _, name := range sources.Names() {
 		if isManifest(name) {
 			if err := set.addFile(name, sources[name]); err != nil {
-				return err
+				return nil, err
 			}
 		}
 	}
 	if len(set.seen) == 0 { // Flux would delete everything that the previous version installed.
-		return errors.New("it has no Kubernetes objects; in an archive, they must be in .yaml, .yml or .json files")
+		return nil, errors.New("it has no Kubernetes objects; in an archive, they must be in .yaml, .yml or .json files")
 	}
-	kustomization := r.files.Kustomization()
-	images, err := rewriteImages(set.images, r.in.Images)
-	if len(images) > 0 {
-		kustomization["images"] = images
-	}
-	r.files[artifact.KustomizationFile] = artifact.YAML(kustomization)
-	return err
+	return set, nil
 }
 
 // isManifest skips hidden files, such as those that tar adds on macOS.
@@ -66,9 +82,15 @@ type objectID struct{ group, kind, namespace, name string }
 // A manifestSet validates and collects the objects of a component.
 type manifestSet struct {
 	files      artifact.Files
-	namespaces *Namespaces
+	namespaces Namespaces
 	seen       map[objectID]bool
-	images     map[string]bool
+
+	declared images.Set
+	// known are the uses that an earlier pass found.
+	known  []images.Use
+	report images.Report
+	// names has the image names for FirstRenderer, and is nil otherwise.
+	names map[string]bool
 
 	documents, bytes int
 }
@@ -122,7 +144,7 @@ func (s *manifestSet) add(file string, o object) error {
 		return s.namespaces.declare(metadata)
 	}
 	s.namespaces.Named = s.namespaces.Named || id.namespace != ""
-	collectImages(o, s.images)
+	s.addImages(o)
 
 	before := len(s.files[file])
 	s.files[file] = artifact.AppendYAML(s.files[file], o)
@@ -130,6 +152,20 @@ func (s *manifestSet) add(file string, o object) error {
 		return fmt.Errorf("the rendered manifests exceed the limit of %d MiB", maxOutputBytes>>20)
 	}
 	return nil
+}
+
+// addImages replaces the declared images in an object.
+func (s *manifestSet) addImages(o object) {
+	if s.names != nil {
+		collectImages(o, s.names)
+	}
+	for _, field := range s.report.Scan(o, s.declared) {
+		if field.Pulls = s.declared.Redirect(field.Image, s.known); field.Pulls != field.Image {
+			field.Set(field.Pulls)
+		}
+		field.Fixed = field.Fixed && s.names != nil
+		s.report.Add(field.Use)
+	}
 }
 
 // documents yields each document of a YAML stream with the number of its first line.

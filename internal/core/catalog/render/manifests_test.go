@@ -7,6 +7,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
 )
 
@@ -65,12 +66,27 @@ metadata:
 	}
 }
 
-func TestArchiveAndImages(t *testing.T) {
+// A pinned repository stands for one tag. The second tag shows only after the first is written.
+func TestTagsOfAPinnedImage(t *testing.T) {
+	for other, want := range map[string]string{"nginx:1": "mirror/library/nginx@" + someDigest, "nginx:2": "nginx:1"} {
+		in, source := local(entry.Manifests, []byte(pod+"--- {apiVersion: v1, kind: Pod, metadata: {name: b}, spec: {ephemeralContainers: [{image: '"+other+"'}]}}"))
+		in.Declared = images.Set{{Host: "docker.io", Repository: "library/nginx", Digest: someDigest, Mirror: "mirror"}}
+		_, files := mustRender(t, in, source)
+		check.Equal(t, strings.Count(string(files["manifests.yaml"]), want), map[bool]int{true: 2, false: 1}[other == "nginx:1"])
+	}
+}
+
+func TestArchiveAndImagesOfTheFirstRenderer(t *testing.T) {
 	packed, err := artifact.Pack(artifact.Files{"b/Pod.yml": []byte(pod), "a.yaml": []byte(configMap), "README.md": {'['}, "b/._Pod.yml": {0}}, nil)
 	check.OK(t, err)
 	in, source := local(entry.Manifests, packed.Manifest.Data, packed.Blobs[1].Data)
-	in.Entrypoint.LocalBlob, in.Images = false, podImages
-	_, files := mustRender(t, in, source)
+	in.Renderer, in.Entrypoint.LocalBlob, in.Images = FirstRenderer, false, podImages
+	out, files := mustRender(t, in, source)
+	var pulls []string
+	for _, use := range out.Images.Uses {
+		pulls = append(pulls, use.Pulls)
+	}
+	check.Equal(t, pulls, []string{podImages["app"], "example.com/me/app", podImages["proxy"]})
 	check.Equal(t, string(files["kustomization.yaml"]), `apiVersion: kustomize.config.k8s.io/v1beta1
 images:
 - digest: `+someDigest+`

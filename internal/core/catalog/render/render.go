@@ -12,8 +12,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/entry"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/problem"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/values"
 )
 
 // Reasons for which an input can never be rendered.
@@ -24,9 +26,16 @@ const (
 
 type object = artifact.Object
 
-// Source reads from the repository of the entrypoint. Its errors must be of type
+// Source provides the content. An error that is not the input's fault must be of type
 // *problem.Error.
-type Source struct{ Manifests, Blobs ocm.Fetch }
+type Source struct {
+	// Manifests and Blobs read from the repository of the entrypoint.
+	Manifests, Blobs ocm.Fetch
+	// Template returns the chart's values template and the descriptor's data.
+	Template func() (string, values.Data, error)
+	// Inspect is nil to neither check nor redirect the images of a chart.
+	Inspect images.Inspector
+}
 
 // Output is a rendered component.
 type Output struct {
@@ -34,6 +43,8 @@ type Output struct {
 	// Chart, if set, must be pushed to Input.Helm.Repository first.
 	Chart      *artifact.Artifact
 	Namespaces Namespaces
+	// Images is nil for a chart that was not inspected.
+	Images *images.Report
 }
 
 // Render fails with Failed, UnsupportedEntrypoint or the reason of an error of source.
@@ -53,7 +64,7 @@ func render(in Input, source Source) (*Output, error) {
 	if in.Entrypoint.Type != entry.Helm && in.Entrypoint.Type != entry.Manifests {
 		return nil, problem.New(UnsupportedEntrypoint, "entrypoint type %q is not supported; use helm or manifests", in.Entrypoint.Type)
 	}
-	if in.Renderer != Renderer {
+	if in.Renderer != Renderer && in.Renderer != FirstRenderer {
 		return nil, fmt.Errorf("renderer %q is not supported; this controller has %s", in.Renderer, Renderer)
 	}
 	canonical, hash, err := in.Canonical()
@@ -75,6 +86,9 @@ func render(in Input, source Source) (*Output, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if r.out.Images != nil && in.Renderer == FirstRenderer {
+		r.out.Images.Warnings = nil // They need Input.Declared.
 	}
 	r.out.Artifact, err = artifact.Pack(r.files, map[string]string{
 		"cloud.opendefense.solar/component":  in.Component,

@@ -9,6 +9,45 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 )
 
+// This file has the image rules of FirstRenderer. They match too much, but must not
+// change: a published artifact is restored with the same bytes.
+
+// addFirstRules adds the rules to a kustomization, and records their effect.
+func (r *renderer) addFirstRules(kustomization object, set *manifestSet) error {
+	rules, err := rewriteImages(set.names, r.in.Images)
+	if len(rules) > 0 {
+		kustomization["images"] = rules
+	}
+	for i, use := range set.report.Uses {
+		for _, item := range rules {
+			rule, _ := item.(object)
+			if !use.Fixed && text(rule, "name") == imageName(use.Image) {
+				set.report.Uses[i].Pulls = text(rule, "newName") + ruleSuffix(rule, use.Image)
+			}
+		}
+	}
+	return err
+}
+
+func ruleSuffix(rule object, image string) string {
+	switch {
+	case text(rule, "digest") != "":
+		return "@" + text(rule, "digest")
+	case text(rule, "newTag") != "":
+		return ":" + text(rule, "newTag")
+	}
+	return strings.TrimPrefix(image, imageName(image))
+}
+
+// imageName returns a reference without its tag and digest.
+func imageName(reference string) string {
+	name, _, _ := strings.Cut(reference, "@")
+	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
+		return name[:colon]
+	}
+	return name
+}
+
 // collectImages adds the names of an object's images, without tags and digests. It
 // looks where Kustomize does.
 func collectImages(root object, names map[string]bool) {
@@ -17,11 +56,7 @@ func collectImages(root object, names map[string]bool) {
 			containers, _ := o[field].([]any)
 			for _, item := range containers {
 				container, _ := item.(object)
-				name, _, _ := strings.Cut(text(container, "image"), "@")
-				if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
-					name = name[:colon]
-				}
-				names[name] = true
+				names[imageName(text(container, "image"))] = true
 			}
 		}
 	})
@@ -77,14 +112,4 @@ func imagePath(name string) string {
 	}
 	image, _ := ocm.ParseImage(name)
 	return image.Repository
-}
-
-func imageRule(name string, image ocm.Image) object {
-	rule := object{"name": name, "newName": image.Host + "/" + image.Repository}
-	if image.Digest != "" {
-		rule["digest"] = image.Digest
-	} else if image.Tag != "" {
-		rule["newTag"] = image.Tag
-	}
-	return rule
 }

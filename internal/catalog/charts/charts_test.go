@@ -1,0 +1,144 @@
+package charts
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/catalog/charts/engine"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
+	check "github.com/provider-finops/provider-finops/internal/testkit/problemtest"
+)
+
+func TestMain(m *testing.M) {
+	Serve(engine.Inspect)
+	m.Run()
+}
+
+func chartOf(t *testing.T, files map[string]string, values ...string) images.Chart {
+	all := artifact.Files{"app/Chart.yaml": []byte("{apiVersion: v2, name: app, version: 1.0.0}")}
+	for name, text := range files {
+		all["app/"+name] = []byte(text)
+	}
+	archive, err := artifact.Tar(all)
+	check.OK(t, err)
+	return images.Chart{Archive: archive, ReleaseName: "web", Values: values}
+}
+
+func pod(name, hook, image string) string {
+	annotations := "{}"
+	if hook != "" {
+		annotations = fmt.Sprintf("{helm.sh/hook: %q}", hook)
+	}
+	return fmt.Sprintf("{apiVersion: v1, kind: Pod, metadata: {name: %s, annotations: %s}, spec: {containers: [{name: c, image: '%s'}]}}\n", name, annotations, image)
+}
+
+func inspect(t *testing.T, chart images.Chart) images.Report {
+	report, err := NewRunner(os.Executable).Inspect(t.Context(), chart)
+	check.OK(t, err)
+	return report
+}
+
+func TestImagesOfAChart(t *testing.T) {
+	report := inspect(t, chartOf(t, map[string]string{
+		"Chart.yaml":                    "{apiVersion: v2, name: app, version: 1.0.0, dependencies: [{name: sub, version: 1.0.0}, {name: idle, version: 1.0.0, condition: idle.enabled}]}",
+		"values.yaml":                   "{image: {name: default, tag: default}, idle: {enabled: true}}",
+		"templates/NOTES.txt":           "not: [yaml",
+		"templates/a.yaml":              pod("a", "", "{{ .Values.image.name }}:{{ .Values.image.tag }}") + "---\n" + pod("test", "test", "test"),
+		"templates/b.yaml":              "{apiVersion: v1, kind: List, items: [" + pod("listed", "", "{{ .Release.Name }}") + "]}",
+		"templates/c.yaml":              "{{ if .Release.IsUpgrade }}" + pod("migrate", "pre-upgrade,test", "migrate") + "{{ end }}",
+		"templates/d.yaml":              `{{ if .Capabilities.APIVersions.Has "example.com/v1" }}` + pod("extra", "", "extra") + "{{ end }}",
+		"templates/e.yaml":              `{{ if .Capabilities.APIVersions.Has "apps/v1/Deployment" }}` + pod("usual", "", "usual") + "{{ end }}",
+		"crds/f.yaml":                   pod("stowaway", "", "stowaway"),
+		"charts/sub/Chart.yaml":         "{apiVersion: v2, name: sub, version: 1.0.0}",
+		"charts/sub/templates/pod.yaml": pod("sub", "", "{{ .Values.image }}"),
+		"charts/idle/Chart.yaml":        "{apiVersion: v2, name: idle, version: 1.0.0}",
+		"charts/idle/templates/p.yaml":  pod("idle", "", "idle"),
+	}, "{image: {name: component, tag: component}, sub: {image: inner}}", `{"image": {"tag": "release"}, "idle": {"enabled": false}}`))
+	var got []string
+	for _, u := range report.Uses {
+		got = append(got, u.Image+map[bool]string{true: " hook"}[u.Hook]+map[bool]string{true: " fixed"}[u.Fixed]+map[bool]string{true: " optional"}[u.Optional])
+	}
+	check.Equal(t, report.Error, "")
+	check.Equal(t, got, []string{"inner", "component:release", "web", "usual", "stowaway fixed", "migrate hook", "extra optional"})
+}
+
+func TestChartsReachNothing(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the schema's reference was followed") }))
+	defer server.Close()
+	file := t.TempDir() + "/schema.json"
+	check.OK(t, os.WriteFile(file, []byte("false"), 0o600))
+	report := inspect(t, chartOf(t, map[string]string{
+		"values.schema.json": fmt.Sprintf(`{"allOf": [{"$ref": %q}, {"$ref": "file://%s"}]}`, server.URL, file),
+		"templates/a.yaml":   pod("a", "", `a{{ getHostByName "localhost" }}{{ .Files.Get "`+file+`" }}{{ len (lookup "v1" "Secret" "" "") }}`),
+	}))
+	check.Equal(t, report, images.Report{Uses: []images.Use{{Object: "Pod a", Container: "container c", Image: "a0", Pulls: "a0"}}})
+}
+
+func TestBadCharts(t *testing.T) {
+	for template, want := range map[string]string{
+		`{{ env "HOME" }}`:                      `function "env" not defined`,
+		`{{ required "set a host" .Values.a }}`: "set a host",
+		`a: [`:                                  "templates/a.yaml",
+		`{{ repeat 34000000 " " }}`:             "limit of 32 MiB",
+		`{{ len (repeat 2000000000 "a") }}`:     "limit of 384 MiB",
+		`{{ $a := dict }}{{ set $a "a" $a }}`:   "limit of 384 MiB",
+		`{apiVersion: v1, kind: Service, metadata: {name: {{ repeat 64 "a" }} }}`: "spec.releaseName",
+	} {
+		if report := inspect(t, chartOf(t, map[string]string{"templates/a.yaml": template})); !strings.Contains(report.Error, want) {
+			t.Errorf("%s: got %q, want %q", template, report.Error, want)
+		}
+	}
+}
+
+func TestArchiveBombInASubchart(t *testing.T) {
+	var bomb bytes.Buffer
+	plain, err := gzip.NewReader(bytes.NewReader(chartOf(t, map[string]string{"zeros": strings.Repeat("0", 6<<20)}).Archive))
+	check.OK(t, err)
+	packer := gzip.NewWriter(&bomb)
+	_, err = bufio.NewReader(plain).WriteTo(packer)
+	check.OK(t, errors.Join(err, packer.Close()))
+	if report := inspect(t, chartOf(t, map[string]string{"charts/sub.tgz": bomb.String()})); !strings.Contains(report.Error, "larger than the maximum") {
+		t.Errorf("got %q", report.Error)
+	}
+}
+
+func TestEndlessTemplateIsStopped(t *testing.T) {
+	r := NewRunner(os.Executable)
+	r.timeout = 300 * time.Millisecond
+	_, err := r.Inspect(t.Context(), chartOf(t, map[string]string{"templates/a.yaml": "{{ range 9000000000000000 }}{{ end }}"}))
+	if !errors.Is(err, ErrTimeout) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestReportsAreCachedAndFailuresAreNot(t *testing.T) {
+	starts := 0
+	r := NewRunner(func() (string, error) {
+		if starts++; starts == 1 {
+			return "", exec.ErrNotFound
+		}
+		return os.Executable()
+	})
+	for i, values := range []string{"a: 1", "a: 1", "a: 1", "a: 2"} {
+		_, err := r.Inspect(t.Context(), chartOf(t, nil, values))
+		check.Equal(t, err != nil, i == 0)
+	}
+	check.Equal(t, starts, 3)
+}
+
+func TestProviderDoesNotLinkHelm(t *testing.T) {
+	out, err := exec.Command("go", "list", "-deps", "../../../cmd/provider", "../../../cmd/kubectl-finops").Output()
+	check.OK(t, err)
+	check.Equal(t, []bool{bytes.Contains(out, []byte("internal/catalog/charts\n")), bytes.Contains(out, []byte("helm.sh/"))}, []bool{true, false})
+}
