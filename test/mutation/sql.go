@@ -37,7 +37,7 @@ func sqlMutants() []mutant {
 		},
 		{
 			name: "usage before activation is billed",
-			file: sqlDir + "/usage.sql",
+			file: sqlDir + "/usage_coverage.sql",
 			old:  "least(m.ended, l.active_to) - greatest(m.began, l.active_from) AS span",
 			new:  "least(m.ended, l.active_to) - m.began AS span",
 			pkg:  postgresDir,
@@ -109,9 +109,9 @@ func sqlMutants() []mutant {
 		},
 		{
 			name: "the CPU window average is prorated twice in the claimed and unclaimed totals",
-			file: sqlDir + "/usage.sql",
-			old:  "THEN 3600 ELSE span END",
-			new:  "THEN span ELSE span END",
+			file: sqlDir + "/usage_coverage.sql",
+			old:  "THEN 3600 ELSE whole END",
+			new:  "THEN whole ELSE whole END",
 			pkg:  postgresDir,
 			run:  "TestUsage",
 		},

@@ -2,21 +2,14 @@ package doctor
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
-
-// maxUnclaimed is the share of a resource's usage that may belong to no Subscription
-// without a warning. Some is normal, because system workloads have no Subscription.
-const maxUnclaimed = 0.5
 
 func (c *checker) schema(context.Context) Check {
 	switch {
@@ -77,36 +70,6 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 		}
 	}
 	return newCheck(OK, "", "%s since the start of %s", healthy, c.previousMonth())
-}
-
-func (c *checker) unclaimedUsage(ctx context.Context) Check {
-	type claim struct {
-		Meter     string
-		Share     float64
-		LacksRate bool
-	}
-	var largest float64
-	var shares, unrated []string
-	q := postgres.NewQuery("", sqlFile("claims"), c.Store.ClusterID, c.Store.Aggregation, c.Now.AddDate(0, 0, -7))
-	err := postgres.Each(ctx, c.Store.Pool, q, func(m *claim) error {
-		shares, largest = append(shares, fmt.Sprintf("%s %.0f%%", m.Meter, 100*m.Share)), max(largest, m.Share)
-		if m.LacksRate {
-			unrated = append(unrated, m.Meter)
-		}
-		return nil
-	})
-	summary := "billed to no Subscription in the last 7 days: " + strings.Join(shares, ", ")
-	switch {
-	case err != nil:
-		return unreadable(err)
-	case len(shares) == 0:
-		return newCheck(OK, "", "no usage was metered in the last 7 days")
-	case len(unrated) > 0:
-		return newCheck(Warn, "Add the missing rates to the active PriceBook.", "usage of %s had no rate; %s", strings.Join(unrated, ", "), summary)
-	case largest > maxUnclaimed:
-		return newCheck(Warn, "Check that the usageSources of your Subscriptions select all tenant workloads.", "%s", summary)
-	}
-	return newCheck(OK, "", "%s", summary)
 }
 
 // lastMonth reports whether the previous month is closed, meaning that its statements are

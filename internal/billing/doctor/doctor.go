@@ -19,6 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 )
 
 // Status is the outcome of a check.
@@ -62,6 +63,7 @@ type checker struct {
 	// Reads that several checks share.
 	subscriptions func() ([]v1alpha1.Subscription, error)
 	findings      func() ([]audit.Finding, error)
+	leaks         func() (unbilled.Summary, error)
 }
 
 // Run runs all checks, and calls starting with the name of each.
@@ -69,6 +71,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 	c := &checker{Installation: in}
 	c.subscriptions = sync.OnceValues(func() ([]v1alpha1.Subscription, error) { return inspect.Subscriptions(ctx, in.Cluster, in.Scope) })
 	c.findings = sync.OnceValues(func() ([]audit.Finding, error) { return c.readFindings(ctx) })
+	c.leaks = sync.OnceValues(func() (unbilled.Summary, error) { return c.readLeaks(ctx) })
 	steps := []struct {
 		name, needs string
 		run         func(context.Context) Check
@@ -85,6 +88,8 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"stuck-deletions", "crds", c.stuckDeletions},
 		{"unclaimed-usage", "schema", c.unclaimedUsage},
 		{"close", "schema", c.lastMonth},
+		{"double-billing", "schema", c.doubleBilling},
+		{"cannot-bill", "crds", c.cannotBill},
 	}
 	checks, passed := make([]Check, len(steps)), map[string]bool{"": true}
 	for i, step := range steps {

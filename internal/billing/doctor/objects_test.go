@@ -44,3 +44,38 @@ func TestStuckDeletions(t *testing.T) {
 		}
 	}
 }
+
+func TestCannotBill(t *testing.T) {
+	now := metav1.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
+	metered := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "basic"}}
+	metered.Spec.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}
+	var all []v1alpha1.Subscription
+	add := func(name string, edit func(*v1alpha1.Subscription)) {
+		s := v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: name, CreationTimestamp: now}}
+		s.Spec.OfferingRef, s.Spec.UsageSources = v1alpha1.ObjectReference{Namespace: "a", Name: "basic"}, []v1alpha1.UsageSource{{Namespace: "a"}}
+		s.Status.ActivatedAt = &now
+		edit(&s)
+		all = append(all, s)
+	}
+	add("healthy", func(*v1alpha1.Subscription) {})
+	add("new", func(s *v1alpha1.Subscription) { s.Status.ActivatedAt = nil })
+	add("ended", func(s *v1alpha1.Subscription) { s.Spec.UsageSources, s.Status.DeactivatedAt = nil, &now })
+	add("misspelled", func(s *v1alpha1.Subscription) { s.Spec.OfferingRef.Name, s.Status.ActivatedAt = "baisc", nil })
+	add("waiting", func(s *v1alpha1.Subscription) {
+		s.CreationTimestamp, s.Status.ActivatedAt = metav1.NewTime(now.Add(-2*time.Hour)), nil
+	})
+	add("empty", func(s *v1alpha1.Subscription) { s.Spec.UsageSources = nil })
+	add("wildcard", func(s *v1alpha1.Subscription) { s.Spec.UsageSources[0].Namespace = "team-*" })
+	add("unmatched", func(s *v1alpha1.Subscription) {
+		s.Status.Conditions = []metav1.Condition{{Type: v1alpha1.TypeUsageUnmatched, Status: metav1.ConditionTrue}}
+	})
+	c := checker{
+		Installation:  Installation{Cluster: fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithObjects(metered).Build(), Now: now.Time},
+		subscriptions: func() ([]v1alpha1.Subscription, error) { return all, nil },
+	}
+	const want = "Offering a/baisc does not exist: a/misspelled; a usage source matches nothing: a/wildcard, a/unmatched; " +
+		"not activated: a/waiting; the Offering has meters, but there are no usageSources: a/empty"
+	if got := c.cannotBill(t.Context()); got.Status != Warn || got.Message != want {
+		t.Errorf("got %s %q, want a warning %q", got.Status, got.Message, want)
+	}
+}

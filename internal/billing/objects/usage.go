@@ -15,7 +15,7 @@ import (
 type UsageStream struct {
 	next  func() (postgres.Usage, error, bool)
 	stop  func()
-	count func(window time.Time, u charge.Usage, claimed bool)
+	count func(postgres.Usage)
 
 	pending postgres.Usage // The next unconsumed row.
 	taken   []charge.Usage
@@ -24,9 +24,8 @@ type UsageStream struct {
 }
 
 // OpenUsage starts postgres.ReadUsage on db, which stays busy until Close. Before it
-// returns, it passes the cluster's totals for the hours in q.TotalsFor to count. Usage
-// is claimed if a Subscription selects it.
-func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count func(window time.Time, u charge.Usage, claimed bool)) *UsageStream {
+// returns, it passes the cluster's totals for the hours in q.TotalsFor to count.
+func OpenUsage(ctx context.Context, db postgres.DB, q postgres.UsageQuery, count func(postgres.Usage)) *UsageStream {
 	u := &UsageStream{count: count}
 	u.next, u.stop = iter.Pull2(postgres.ReadUsage(ctx, db, q))
 	u.advance()
@@ -51,9 +50,7 @@ func (u *UsageStream) advance() {
 		if u.done || usage.SubscriptionIndex >= 0 {
 			return
 		}
-		for _, total := range usage.Meters {
-			u.count(usage.Hour, total, usage.SubscriptionIndex == postgres.Claimed)
-		}
+		u.count(usage)
 	}
 }
 

@@ -3,6 +3,7 @@ package objects
 import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
@@ -19,6 +20,22 @@ func SubscriptionWarnings(s *v1alpha1.Subscription) []warning.Warning {
 		found = append(found, warning.Budget(money.Micros(b.AmountMicros))...)
 	}
 	return found
+}
+
+// MeterWarnings returns the warnings that depend on the Subscription's Offering.
+func MeterWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warning {
+	return warning.NoSources(warningSources(s.Spec), UsageMeters(o))
+}
+
+// UsageMeters returns the names of an Offering's meters, without the fee.
+func UsageMeters(o *v1alpha1.Offering) []string {
+	var names []string
+	for _, m := range o.Spec.Pricing.ResourcePricing {
+		if meter.Name(m.Name) != meter.Subscription {
+			names = append(names, string(m.Name))
+		}
+	}
+	return names
 }
 
 func warningSources(spec v1alpha1.SubscriptionSpec) []warning.Source {

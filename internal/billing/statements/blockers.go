@@ -52,7 +52,7 @@ func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []
 		return err
 	}
 	d.checkCurrencies()
-	return nil
+	return d.checkUnbilled(ctx, snap)
 }
 
 // blockf adds a blocker, or a warning if the request allows the reason.

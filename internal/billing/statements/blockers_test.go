@@ -24,6 +24,9 @@ func (f fixture) tampered(sql string, check func(*report.Snapshot)) {
 	check(snap)
 }
 
+// releasedLeaks are the warnings about the released data, which has workloads without a Subscription.
+var releasedLeaks = []string{"UsageUnbilled cpuHour", "UsageUnbilled gpuHour", "UsageUnbilled ramGbHour", "UsageUnbilled pvGbHour", "UsageUnbilled networkGb"}
+
 // Each case edits a database in which January is complete, and expects a blocker: a
 // reason why the month cannot be closed. Allowing that reason must clear it.
 // allocation_hours has the collection state of each hour, and subscription_watermarks
@@ -72,7 +75,7 @@ func TestBlockers(t *testing.T) {
 
 	f := fixture{db, t}
 	f.Exec("UPDATE allocation_hours SET state = 'empty', row_count = 0" + oneHour)
-	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "NoUsage 2027-01-20T10")
+	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), append([]string{"NoUsage 2027-01-20T10"}, releasedLeaks...)...)
 }
 
 // A close with several problems reports all of them and writes nothing.

@@ -38,7 +38,7 @@ func TestCloseReleasedData(t *testing.T) {
 		"9 acme-web subscription 1250000 1.25",
 		"default-000002 acme-labs 2258270 2.26 EUR",
 		"1 labs-support subscription 2258270 2.26")
-	f.want(reasons(first.Warnings))
+	f.want(reasons(first.Warnings), releasedLeaks...)
 
 	again := f.close(statements.CloseRequest{Month: period("2027-01"), Issuer: "Other"})
 	if diff := cmp.Diff(first.Statements, again.Statements); diff != "" || !first.Created || again.Created {

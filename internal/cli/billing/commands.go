@@ -9,6 +9,7 @@ func commands(o *options) []*cobra.Command {
 		// Reports.
 		newBillCommand(o),
 		newDiffCommand(o),
+		newUnbilledCommand(o),
 		newUICommand(o),
 
 		// Prices.

@@ -47,9 +47,9 @@ func TestDoctor(t *testing.T) {
 		})
 	}
 
-	expect("crds=ok webhooks=skipped pricebook=skipped costjobs=skipped api=skipped parked=skipped stuck-deletions=skipped "+
-		"schema=skipped missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped close=skipped", "--as=unprivileged")
-	expect("webhooks=warn pricebook=fail costjobs=fail parked=ok stuck-deletions=ok")
+	expect("crds=ok webhooks=skipped pricebook=skipped costjobs=skipped api=skipped parked=skipped stuck-deletions=skipped cannot-bill=skipped "+
+		"schema=skipped missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped", "--as=unprivileged")
+	expect("webhooks=warn pricebook=fail costjobs=fail parked=ok stuck-deletions=ok cannot-bill=ok")
 
 	createNamespaces(t, c, "a")
 	createObject(t, c, "PriceBook", "a/prices", euroPrices, "active: true, ready: 'True'")
@@ -57,10 +57,19 @@ func TestDoctor(t *testing.T) {
 		createObject(t, c, "CostJob", name, "interval: 1h, type: "+jobType, "lastSuccessfulExecutionTime: '2027-02-01T05:00:00Z'")
 	}
 	dsn = db.DSN
-	db.Exec("UPDATE usage_claims SET unclaimed = measured / 10")
-	expect("pricebook=ok costjobs=ok schema=ok missing-hours=ok charge-lag=ok unclaimed-usage=ok close=ok")
+	leak := func(reason string, share float64) {
+		db.Exec(`UPDATE usage_claims SET unbilled = jsonb_build_array(jsonb_build_object(
+			'reason', $1::text, 'quantity', (measured * $2)::text, 'pricebookId', (SELECT max(id) FROM pricebooks))) WHERE measured > 0`, reason, share)
+	}
+	leak("NoSubscription", 0.2)
+	expect("pricebook=ok costjobs=ok schema=ok missing-hours=ok charge-lag=ok unclaimed-usage=ok double-billing=ok close=ok")
 	createObject(t, c, "Offering", "a/shared", "pricing: {shareIdle: true}", "")
 	expect("costjobs=warn")
+
+	leak("NoMeter", 0.2)
+	expect("unclaimed-usage=warn")
+	leak("BilledTwice", 0.2)
+	expect("unclaimed-usage=ok double-billing=warn")
 
 	now = testNow // No collector has run for two days.
 	expect("costjobs=fail missing-hours=fail charge-lag=fail")
@@ -68,10 +77,10 @@ func TestDoctor(t *testing.T) {
 	// Cause three problems: over half of the usage belongs to no Subscription (unclaimed),
 	// a January charge is not final, so the month cannot be invoiced (close), and a
 	// Subscription is not charged because its amount is implausible (parked).
-	db.Exec("UPDATE usage_claims SET unclaimed = measured * 0.6")
+	leak("NoSubscription", 0.6)
 	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "a", Name: "late"}), billingtest.Charge{Hour: billingtest.At("2027-01-20"), Provisional: true})
 	s := createObject(t, c, "Subscription", "a/parked", "offeringRef: {namespace: a, name: o}", conditionYAML(v1alpha1.TypeChargesParked, "True", "ImplausibleCharge", ""))
-	expect("unclaimed-usage=warn close=warn parked=fail")
+	expect("unclaimed-usage=warn close=warn parked=fail cannot-bill=warn double-billing=ok")
 	noError(t, c.Delete(t.Context(), s))
 
 	// Neither Service exists, so the API server has no address to call.
@@ -82,5 +91,5 @@ func TestDoctor(t *testing.T) {
 	noError(t, c.Create(t.Context(), &service))
 	// Version 17 is older than the schema that the plugin needs.
 	db.Exec("UPDATE finops_schema_migrations SET version = 17")
-	expect("parked=ok webhooks=fail api=fail schema=fail missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped close=skipped")
+	expect("parked=ok cannot-bill=ok webhooks=fail api=fail schema=fail missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped")
 }

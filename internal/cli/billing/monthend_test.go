@@ -89,10 +89,12 @@ func TestMonthEndGuide(t *testing.T) {
 	}
 
 	db.Exec(strings.Join(grants[2:], ""))
+	// The data starts in mid-January and has workloads without a Subscription.
+	expected := regexp.MustCompile(`Warning: (NotCollected|UsageUnbilled) `)
 	var output strings.Builder
 	for _, command := range regexp.MustCompile(`(?m)^kubectl finops (.*)`).FindAllStringSubmatch(guide, -1) {
 		got := runPlugin(t, dsn.String(), shellWords(command[1])...).wantCode(t, 0)
-		if strings.Contains(got.stderr, "Warning") {
+		if strings.Contains(expected.ReplaceAllString(got.stderr, ""), "Warning") {
 			t.Errorf("%s: %s", command[1], got.stderr)
 		}
 		output.WriteString(got.stdout)

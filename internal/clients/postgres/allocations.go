@@ -35,6 +35,10 @@ type Batch struct {
 	// rows are encoded. They are stored as provisional regardless of Finalized,
 	// and never replace rows with usage.
 	NoUsage bool
+
+	// AbsentRequests are the resources that no row of a closed hour requests. If monitoring
+	// has lost those requests and they are billed, the rows are stored as provisional too.
+	AbsentRequests collection.Requests
 }
 
 // StoreResult holds the row counts of a [StoreHour] call.
@@ -43,6 +47,8 @@ type StoreResult struct {
 	Added   int64
 	Removed int64
 	Late    int64 // Final rows that differ from the batch. They are not changed.
+
+	NoRequests bool // Requests that are billed were lost; see Batch.AbsentRequests.
 }
 
 // StoreHour replaces the provisional rows of an hour. Final and unchanged rows are
@@ -73,7 +79,11 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 	if _, err := tx.Exec(ctx, sqlFile("stage_days")); err != nil {
 		return StoreResult{}, err
 	}
-	if b.Fresh && !b.NoUsage {
+	var err error
+	if b.AbsentRequests, err = b.billedAbsentRequests(ctx, tx); err != nil {
+		return StoreResult{}, err
+	}
+	if b.Fresh && !b.NoUsage && !b.AbsentRequests.Any() {
 		return b.load(ctx, tx, rows)
 	}
 	return b.replace(ctx, tx, rows)
@@ -92,8 +102,8 @@ func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreR
 // replace writes only the rows that differ from the stored ones.
 func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreResult, error) {
 	// The checksum cannot help when finalizing, which changes every row, or with
-	// final rows, whose differences must be counted.
-	if !b.Finalized && !b.PartlyFinal {
+	// final rows, whose differences must be counted. Absent requests are checked on staged rows.
+	if !b.Finalized && !b.PartlyFinal && !b.AbsentRequests.Any() {
 		if same, err := b.isStored(ctx, tx, rows); err != nil || same {
 			return StoreResult{Rows: rows.Count}, err
 		}
@@ -105,13 +115,18 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 	if err != nil {
 		return StoreResult{}, err
 	}
-	if b.NoUsage && b.Finalized {
+	lost, keep, err := b.checkRequests(ctx, tx)
+	if err != nil || keep {
+		return StoreResult{NoRequests: lost}, err
+	}
+	if (b.NoUsage || lost) && b.Finalized {
+		b.Finalized = false
 		if _, err := tx.Exec(ctx, "UPDATE pg_temp.staged_allocations SET is_finalized = false"); err != nil {
 			return StoreResult{}, err
 		}
 	}
 
-	stored := StoreResult{Rows: n}
+	stored := StoreResult{Rows: n, NoRequests: lost}
 	if b.PartlyFinal {
 		if stored.Late, err = One[int64](ctx, tx, NewQuery("", sqlFile("count_late_changes"), b.key())); err != nil {
 			return StoreResult{}, err

@@ -2,6 +2,9 @@ package postgres
 
 import (
 	"context"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -21,13 +24,14 @@ func CountedThrough(ctx context.Context, db DB, s Scope) (time.Time, error) {
 func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, byHour map[time.Time]charge.Claims) error {
 	var (
 		hours                        []time.Time
-		meters                       []string
+		meters, unbilled             []string
 		measured, unclaimed, unrated []pgtype.Numeric
 	)
 	for hour, claims := range byHour {
 		for m, c := range claims {
 			hours, meters, measured = append(hours, hour), append(meters, string(m)), append(measured, truncatedNumeric(c.Measured))
 			unclaimed, unrated = append(unclaimed, truncatedNumeric(c.Unclaimed)), append(unrated, truncatedNumeric(c.Unrated))
+			unbilled = append(unbilled, leaksJSON(c.Unbilled))
 		}
 	}
 	if len(hours) == 0 {
@@ -35,8 +39,18 @@ func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, byHour ma
 	}
 	return exec(ctx, db, NewQuery("store usage claims", sqlFile("add_usage_claims"), pgx.StrictNamedArgs{
 		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "at": at,
-		"hours": hours, "meters": meters, "measured": measured, "unclaimed": unclaimed, "unrated": unrated,
+		"hours": hours, "meters": meters, "measured": measured, "unclaimed": unclaimed, "unrated": unrated, "unbilled": unbilled,
 	}))
+}
+
+// leaksJSON returns the JSON form of leaks, with decimal quantities instead of fractions.
+func leaksJSON(leaks charge.Leaks) string {
+	items := make([]string, len(leaks))
+	for i, l := range leaks {
+		items[i] = fmt.Sprintf(`{"reason":%q,"pricebookId":%d,"quantity":%q}`, l.Reason, l.BookID, charge.FormatQuantity(l.Quantity))
+	}
+	slices.Sort(items)
+	return "[" + strings.Join(items, ",") + "]"
 }
 
 // UsageClaims returns the claims of an hour, and none if it was not counted. The zero time

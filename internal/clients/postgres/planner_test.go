@@ -93,11 +93,13 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 	must(pgx.BeginFunc(t.Context(), conn, func(tx pgx.Tx) error {
 		matches, err := os.ReadFile("sql/usage_matches.sql")
 		must(err)
+		coverage, err := os.ReadFile("sql/usage_coverage.sql")
+		must(err)
 		text, err := os.ReadFile("sql/usage.sql")
 		must(err)
-		rows, err := tx.Query(t.Context(), "EXPLAIN "+string(matches)+string(text), pgx.StrictNamedArgs{
+		rows, err := tx.Query(t.Context(), "EXPLAIN "+string(matches)+string(coverage)+string(text), pgx.StrictNamedArgs{
 			"cluster_id": billingCluster, "aggregation": aggregation, "first_hour": hours.First, "end_hour": hours.End,
-			"count_first": hours.First, "count_end": hours.End,
+			"count_first": hours.First, "count_end": hours.End, "by_namespace": false,
 		})
 		must(err)
 		plan, err := pgx.CollectRows(rows, pgx.RowTo[string])

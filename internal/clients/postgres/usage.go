@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
@@ -36,6 +37,7 @@ type MeteredSubscription struct {
 	FirstWindow time.Time     // The first hour to read.
 	EndWindow   time.Time     // Exclusive.
 	Meters      charge.Meters // Their bases select between usage and requests.
+	Payer       int32         // Stands for it in [Usage.Payers]. Equal values give fewer totals.
 }
 
 func (s MeteredSubscription) activeToUnix() int64 {
@@ -53,7 +55,7 @@ func StageUsage(ctx context.Context, db DB, clusterID string, subscriptions iter
 		return fmt.Errorf("cannot create the staging tables for usage sources: %w", err)
 	}
 
-	columns := []string{"subscription", "version_id", "active_from", "active_to", "first_window", "end_window"}
+	columns := []string{"subscription", "version_id", "payer", "active_from", "active_to", "first_window", "end_window"}
 	for _, m := range meter.Requestable() {
 		columns = append(columns, basisColumn(m))
 	}
@@ -75,7 +77,7 @@ func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]a
 		var row []any
 		n, meters := int32(0), meter.Requestable()
 		for s := range subscriptions {
-			row = append(row[:0], n, s.VersionID, s.Active.ActivatedAt.Unix(), s.activeToUnix(), s.FirstWindow, s.EndWindow)
+			row = append(row[:0], n, s.VersionID, s.Payer, s.Active.ActivatedAt.Unix(), s.activeToUnix(), s.FirstWindow, s.EndWindow)
 			for _, m := range meters {
 				row = append(row, string(s.Meters.Basis(m)))
 			}
@@ -93,6 +95,28 @@ type Usage struct {
 	SubscriptionIndex int
 	Hour              time.Time
 	Meters            []charge.Usage // Valid until the next Usage is read.
+
+	// Only totals have these.
+	Payers    []int32   // One for each Subscription that selects the usage.
+	Namespace string    // Only from [ReadNamespaceTotals].
+	LastHour  time.Time // Likewise. Hour is then the first.
+
+	requested map[meter.Name]*big.Rat
+}
+
+// Selections yields a total, meter by meter. metersOf resolves its Payers.
+func (u Usage) Selections(metersOf func(payer int32) charge.Meters) iter.Seq[charge.Selection] {
+	payers := make([]charge.Meters, len(u.Payers))
+	for i, p := range u.Payers {
+		payers[i] = metersOf(p)
+	}
+	return func(yield func(charge.Selection) bool) {
+		for _, m := range u.Meters {
+			if !yield(charge.Selection{Usage: m, Requested: u.requested[m.Meter], Payers: payers}) {
+				return
+			}
+		}
+	}
 }
 
 // Values of SubscriptionIndex for cluster totals. Claimed sums the rows that are at
@@ -118,10 +142,39 @@ type UsageQuery struct {
 // by index and hour, with the cluster totals first. The connection is busy until
 // the iteration ends.
 func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error] {
+	args := q.args(false)
+	if q.Inline == nil {
+		return scanUsage(ctx, db, NewQuery("read usage", sqlFile("usage_matches")+sqlFile("usage_coverage")+sqlFile("usage"), args))
+	}
+	return scanUsage(ctx, db, NewQuery("read usage", sqlFile("inline_usage"), args))
+}
+
+// ReadNamespaceTotals visits, in no order, the totals of each namespace over all hours of
+// q, which must have Inline Subscriptions. It leaves the settings of tx as they are.
+func ReadNamespaceTotals(ctx context.Context, tx pgx.Tx, q UsageQuery, visit func(Usage)) error {
+	savepoint, err := tx.Begin(ctx)
+	if err != nil {
+		return fmt.Errorf("cannot read usage: %w", err)
+	}
+	defer func() { _ = savepoint.Rollback(ctx) }() // Also reverts the settings. A failure ends tx.
+	if err := PrepareInlineUsage(ctx, savepoint); err != nil {
+		return err
+	}
+	q.TotalsFor = Hours{First: q.First, End: q.End}
+	for total, err := range scanUsage(ctx, savepoint, NewQuery("read usage", sqlFile("namespace_totals"), q.args(true))) {
+		if err != nil {
+			return err
+		}
+		visit(total)
+	}
+	return nil
+}
+
+func scanUsage(ctx context.Context, db DB, q Query) iter.Seq2[Usage, error] {
 	type meterColumn struct {
 		meter.Definition
 
-		sum, used pgtype.Numeric
+		sum, used, requested pgtype.Numeric
 	}
 	return iterate(func(visit func(*Usage) error) error {
 		var row struct {
@@ -130,9 +183,15 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 			BookID, ShareSeconds int64
 		}
 		var columns []*meterColumn
+		columnOf := func(name string) *meterColumn { // A meter's own column precedes its others.
+			return columns[slices.IndexFunc(columns, func(m *meterColumn) bool { return m.Name == meter.Name(name) })]
+		}
 		bind := func(c pgconn.FieldDescription) any {
-			if name, ok := strings.CutSuffix(c.Name, ".used"); ok { // It follows the meter's own column.
-				return &columns[slices.IndexFunc(columns, func(m *meterColumn) bool { return m.Name == meter.Name(name) })].used
+			if name, ok := strings.CutSuffix(c.Name, ".used"); ok {
+				return &columnOf(name).used
+			}
+			if name, ok := strings.CutSuffix(c.Name, ".requested"); ok {
+				return &columnOf(name).requested
 			}
 			if !meter.Known(meter.Name(c.Name)) {
 				return target(&row, c)
@@ -140,12 +199,17 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 			columns = append(columns, &meterColumn{Definition: meter.Lookup(meter.Name(c.Name))})
 			return &columns[len(columns)-1].sum
 		}
-		return scanRows(ctx, db, q.query(), bind, func() error {
+		row.requested = map[meter.Name]*big.Rat{}
+		return scanRows(ctx, db, q, bind, func() error {
 			row.Meters = row.Meters[:0]
+			clear(row.requested)
 			for _, c := range columns {
 				u := charge.Usage{Meter: c.Name, BookID: row.BookID, Quantity: quotient(c.sum, row.ShareSeconds*c.SumPerUnit())}
 				if c.used.Valid {
 					u.Used = quotient(c.used, row.ShareSeconds*c.SumPerUnit())
+				}
+				if c.requested.Valid {
+					row.requested[c.Name] = quotient(c.requested, row.ShareSeconds*c.SumPerUnit())
 				}
 				row.Meters = append(row.Meters, u)
 			}
@@ -154,21 +218,22 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 	})
 }
 
-func (q UsageQuery) query() Query {
+func (q UsageQuery) args(byNamespace bool) pgx.StrictNamedArgs {
 	args := pgx.StrictNamedArgs{
 		"cluster_id": q.ClusterID, "aggregation": q.Aggregation, "first_hour": q.First, "end_hour": q.End,
-		"count_first": q.TotalsFor.First, "count_end": q.TotalsFor.End,
+		"count_first": q.TotalsFor.First, "count_end": q.TotalsFor.End, "by_namespace": byNamespace,
 	}
 	if q.Inline == nil {
-		return NewQuery("read usage", sqlFile("usage_matches")+sqlFile("usage"), args)
+		return args
 	}
 	var versions, from, to []int64
+	var payers []int32
 	var firsts, ends []time.Time
 	meters := meter.Requestable()
 	bases := make([][]string, len(meters))
 	for s := range q.Inline {
 		versions, from, to = append(versions, s.VersionID), append(from, s.Active.ActivatedAt.Unix()), append(to, s.activeToUnix())
-		firsts, ends = append(firsts, s.FirstWindow), append(ends, s.EndWindow)
+		firsts, ends, payers = append(firsts, s.FirstWindow), append(ends, s.EndWindow), append(payers, s.Payer)
 		for i, m := range meters {
 			bases[i] = append(bases[i], string(s.Meters.Basis(m)))
 		}
@@ -177,7 +242,8 @@ func (q UsageQuery) query() Query {
 		args[basisColumn(m)] = bases[i]
 	}
 	args["version_ids"], args["active_from"], args["active_to"], args["first_windows"], args["end_windows"] = versions, from, to, firsts, ends
-	return NewQuery("read usage", sqlFile("inline_usage"), args)
+	args["payers"] = payers
+	return args
 }
 
 // PrepareInlineUsage sets up a session for a [UsageQuery] with Inline Subscriptions.

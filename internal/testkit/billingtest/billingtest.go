@@ -85,9 +85,12 @@ type Subscription struct {
 	ActivatedAt             time.Time // Default: 2027-01-01.
 	DeactivatedAt           time.Time
 	Released                bool
-	Fee                     string // The Offering's subscriptionFee as JSON.
-	ShareIdle               bool   // Of its Offering; ignored with a Fee.
-	BudgetMicros            int64  // In EUR.
+	Fee                     string    // The Offering's subscriptionFee as JSON.
+	ShareIdle               bool      // Of its Offering; ignored with a Fee.
+	BudgetMicros            int64     // In EUR.
+	Meters                  string    // The Offering's resourcePricing as JSON, instead of a Fee.
+	Source                  string    // The namespace of its usage source, instead of a budget.
+	ValidFrom               time.Time // Default: ActivatedAt.
 
 	VersionID int64 // Set by DB.Subscription. The Offering's version has the same id.
 }
@@ -118,6 +121,12 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	if s.BudgetMicros != 0 {
 		spec = fmt.Sprintf(`{"budget": {"amountMicros": %d, "currency": "EUR"}}`, s.BudgetMicros)
 	}
+	if s.Meters != "" {
+		offeringSpec = `{"pricing": {"resourcePricing": ` + s.Meters + `}}`
+	}
+	if s.Source != "" {
+		spec = fmt.Sprintf(`{"usageSources": [{"namespace": %q}]}`, s.Source)
+	}
 	namespace, name, _ := strings.Cut(s.Offering, "/")
 	db.Exec(`INSERT INTO offerings (cluster_id, id, generation, valid_from, uid, namespace, name, content_hash, spec)
 		OVERRIDING SYSTEM VALUE
@@ -125,9 +134,9 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	db.Exec(`INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, offering_uid, offering_namespace, offering_name,
 			uid, namespace, name, parent_uid, labels, namespace_labels, deactivated_at, deleted_at, content_hash, spec)
 		OVERRIDING SYSTEM VALUE
-		VALUES ($1, $2, 1, $3, $3, md5($4)::uuid, $5, $6, $7, $8, $9, nullif($10, '')::uuid, $11, $12, $13, $14, $2::bigint::text, $15)`,
+		VALUES ($1, $2, 1, $16, $3, md5($4)::uuid, $5, $6, $7, $8, $9, nullif($10, '')::uuid, $11, $12, $13, $14, $2::bigint::text, $15)`,
 		db.Store.ClusterID, s.VersionID, s.ActivatedAt, s.Offering, namespace, name,
-		s.UID, s.Namespace, s.Name, s.ParentUID, s.Labels, s.NamespaceLabels, deactivated, deleted, spec)
+		s.UID, s.Namespace, s.Name, s.ParentUID, s.Labels, s.NamespaceLabels, deactivated, deleted, spec, cmp.Or(s.ValidFrom, s.ActivatedAt))
 	return s
 }
 

@@ -1,6 +1,8 @@
 package billing_test
 
 import (
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -59,6 +61,24 @@ func TestAdmissionWarnings(t *testing.T) {
 	expect("edit before activation", f.mergePatch(t, s, `{"spec":{"usageSources":[{"name":"web"}]}}`), "UsageSourceAllNamespaces")
 	expect("budget in euros", f.mergePatch(t, s, `{"spec":{"usageSources":null,"budget":{"amountMicros":400,"currency":"EUR"}}}`), "TinyAmount")
 	expect("correction", f.mergePatch(t, s, `{"spec":{"usageSources":[{"namespace":"shop"}],"budget":null}}`))
+
+	// Two families meter one namespace. The cache may lag behind.
+	cpu := newOffering(f.ns, "cpu")
+	cpu.Spec.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}
+	first, second := newSubscription(f.ns, "first", "cpu"), newSubscription(f.ns, "second", "cpu")
+	first.Spec.UsageSources, second.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: f.ns}}, []v1alpha1.UsageSource{{Namespace: f.ns, Name: "web"}}
+	expect("first family", errors.Join(f.Create(ctx, cpu), f.Create(ctx, first)))
+	apitest.Eventually(t, "a warning", func(ctx context.Context) error {
+		if err := f.Create(ctx, second.DeepCopy(), client.DryRunAll); err != nil || len(log.reasons) > 0 {
+			return err
+		}
+		return errors.New("no warning")
+	})
+	expect("second family", nil, "UsageAlreadyBilled")
+	second.Spec.UsageSources[0].Namespace = "elsewhere"
+	expect("another namespace", f.Create(ctx, second))
+	expect("edit", f.mergePatch(t, second, `{"spec":{"usageSources":[{"namespace":"`+f.ns+`"}]}}`), "UsageAlreadyBilled")
+	expect("no shared meter", f.mergePatch(t, s, `{"spec":{"usageSources":[{"namespace":"`+f.ns+`"}]}}`))
 
 	b := &v1alpha1.PriceBook{Spec: v1alpha1.PriceBookSpec{Currency: "USD", ValuationMode: "currency", Rates: &v1alpha1.PriceRates{CPUHour: "0.0000001"}}}
 	b.Namespace, b.Name, b.Labels = f.ns, "prices", map[string]string{v1alpha1.AnnotationActive: "true"}

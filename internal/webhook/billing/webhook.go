@@ -58,13 +58,13 @@ func Setup(mgr ctrl.Manager, s Settings) error {
 func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	offerings := &offerings{cache: mgr.GetClient(), live: mgr.GetAPIReader(), guard: s.Guard}
 	subscriptions := &subscriptions{cache: mgr.GetClient(), detectParentCycles: s.DetectParentCycles}
-	d := &startupGuard{}
+	d, warnings := &startupGuard{}, admission.HandlerFunc(admitWithWarnings)
 
 	server := mgr.GetWebhookServer()
 	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
-	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(subscriptions.handler())})
+	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(warnOverlaps(mgr.GetClient(), subscriptions.handler()))})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
-	server.Register(WarningsPath, &admission.Webhook{Handler: admission.HandlerFunc(admitWithWarnings), RecoverPanic: new(bool)})
+	server.Register(WarningsPath, &admission.Webhook{Handler: d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {
 			return nil, errors.Wrapf(err, "cannot add readiness check %q", name)
@@ -88,6 +88,16 @@ func (d *startupGuard) wrap(next admission.Handler) admission.Handler {
 		if !d.open.Load() {
 			return admission.Errored(http.StatusServiceUnavailable,
 				errors.New("the controllers of Offerings and Subscriptions are being set up: try again in a moment"))
+		}
+		return next.Handle(ctx, req)
+	})
+}
+
+// onceSynced calls before until the caches can be read, and then next.
+func (d *startupGuard) onceSynced(next, before admission.Handler) admission.Handler {
+	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
+		if !d.cacheSync.done.Load() {
+			return before.Handle(ctx, req)
 		}
 		return next.Handle(ctx, req)
 	})

@@ -85,7 +85,7 @@ are compared across pods, because increase() misses a change during a restart.
   for: 5m
   labels: {severity: warning}
   annotations:
-    summary: OpenCost reports no usage for a past hour. Repair monitoring before the hour becomes final.
+    summary: OpenCost reports no usage or no requests for a past hour. Repair monitoring before the hour becomes final.
 - alert: FinOpsHoursOverdue
   expr: max(finops_allocation_overdue_hours) > 0
   labels: {severity: critical}
@@ -117,5 +117,5 @@ are compared across pods, because increase() misses a change during a restart.
   for: 3h
   labels: {severity: info}
   annotations:
-    summary: Much of the usage belongs to no Subscription and is not billed.
+    summary: Much of the usage is billed to no Subscription. Run kubectl finops unbilled to list it.
 {{- end }}

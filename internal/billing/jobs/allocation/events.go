@@ -17,7 +17,11 @@ const (
 	// Later runs fetch them again.
 	ReasonUsageMissing = "UsageMissing"
 
-	// ReasonHourIncomplete reports hours whose usage did not arrive in time.
+	// ReasonRequestsMissing reports past hours for which OpenCost has lost the CPU or RAM
+	// requests that Subscriptions pay for. Later runs fetch them again.
+	ReasonRequestsMissing = "RequestsMissing"
+
+	// ReasonHourIncomplete reports hours whose usage or requests did not arrive in time.
 	ReasonHourIncomplete = "HourIncomplete"
 
 	// ReasonGPUUsageMissing reports reserved GPUs without usage.

@@ -128,7 +128,18 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetchedHour {
 		f.close() // Never store a partial hour.
 	}
 	f.batch.NoUsage = !slices.ContainsFunc(f.parts, func(s *spool) bool { return s.hasUsage })
+	if !f.batch.NoUsage && collection.Closed(h, r.pinned, r.now) {
+		f.batch.AbsentRequests = f.requests().Not()
+	}
 	return f
+}
+
+// requests returns the resources that some row requests.
+func (f *fetchedHour) requests() (all collection.Requests) {
+	for _, part := range f.parts {
+		all = all.Or(part.requests)
+	}
+	return all
 }
 
 func (r *run) fetchWhole(ctx context.Context, f *fetchedHour) error {
@@ -158,8 +169,8 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 		if err != nil {
 			return nil, corrected, err
 		}
-		s.hasUsage = s.hasUsage || sample(a).HasUsage()
 		item := sample(a)
+		s.hasUsage, s.requests = s.hasUsage || item.HasUsage(), s.requests.Or(item.Requests())
 		item.Source = r.Settings.DataSource
 		m, corrections := collection.Measure(item, b.Hour)
 		corrected.Add(corrections)

@@ -169,7 +169,7 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 
 	before := r.ledger.At(h)
 	result := collection.FetchResult{
-		Failed: err != nil, StartedAt: r.now, NoUsage: f.batch.NoUsage,
+		Failed: err != nil, StartedAt: r.now, NoUsage: f.batch.NoUsage, NoRequests: stored.NoRequests,
 		MayBeEmpty: stats.rows == 0 && limits.PredatesCollection(h, r.ledger),
 	}
 	if err == nil {

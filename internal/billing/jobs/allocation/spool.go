@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // A spool buffers the encoded rows of a response on disk until it is complete, because
@@ -13,7 +15,8 @@ type spool struct {
 	rows, deltas *tempFile // See postgres.AllocationEncoder.
 	count        int64
 
-	hasUsage bool // Some row has CPU or RAM usage.
+	hasUsage bool                // Some row has CPU or RAM usage.
+	requests collection.Requests // Those that some row has.
 }
 
 // Sizes of the write buffers, in bytes. There is a delta for every few rows.

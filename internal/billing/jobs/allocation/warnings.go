@@ -12,11 +12,16 @@ import (
 // warnings accumulates unbilled and possibly incomplete usage, so that a run emits one
 // event per reason. Only changes to an hour's stored state count: a replay emits nothing.
 type warnings struct {
-	doubtful   []time.Time // Hours without usage that wait for late data.
-	incomplete []time.Time // Hours that were finalized without it.
+	usage, requests lacking
 
 	finalized []time.Time
 	final     collection.Corrections // Of the finalized hours.
+}
+
+// lacking holds the hours that lack one kind of data.
+type lacking struct {
+	doubtful   []time.Time // They wait for late data.
+	incomplete []time.Time // They were finalized without it.
 }
 
 // add notes how storing an hour changed its state. Doubt is why the hour's usage may be
@@ -26,12 +31,16 @@ func (w *warnings) add(before collection.Entry, after postgres.HourRecord) {
 		w.finalized = append(w.finalized, after.Hour)
 		w.final.Add(after.Corrections)
 	}
+	hours := &w.usage
+	if after.Doubt == collection.NoRequests {
+		hours = &w.requests
+	}
 	switch {
 	case after.Doubt == "" || after.Doubt == before.Doubt && after.State == before.State:
 	case after.State == collection.Open:
-		w.doubtful = append(w.doubtful, after.Hour)
+		hours.doubtful = append(hours.doubtful, after.Hour)
 	default:
-		w.incomplete = append(w.incomplete, after.Hour)
+		hours.incomplete = append(hours.incomplete, after.Hour)
 	}
 }
 
@@ -44,13 +53,21 @@ func (r *run) emitWarnings(ctx context.Context) {
 	}
 
 	w := r.stats.warnings
-	if len(w.doubtful) > 0 {
+	if len(w.usage.doubtful) > 0 {
 		warnf(ReasonUsageMissing, "OpenCost reports no CPU or RAM usage for %s; check its metrics source. Late data is billed if it arrives within EMPTY_CONFIRM_AFTER (%s)",
-			collection.DescribeHours(w.doubtful), r.Settings.Limits.ConfirmAfter)
+			collection.DescribeHours(w.usage.doubtful), r.Settings.Limits.ConfirmAfter)
 	}
-	if len(w.incomplete) > 0 {
+	if len(w.usage.incomplete) > 0 {
 		warnf(ReasonHourIncomplete, "OpenCost did not report CPU or RAM usage for %s in time; the final charges may be too low",
-			collection.DescribeHours(w.incomplete))
+			collection.DescribeHours(w.usage.incomplete))
+	}
+	if len(w.requests.doubtful) > 0 {
+		warnf(ReasonRequestsMissing, "OpenCost no longer reports CPU or RAM requests for %s; check kube-state-metrics. Late data is billed if it arrives within EMPTY_CONFIRM_AFTER (%s)",
+			collection.DescribeHours(w.requests.doubtful), r.Settings.Limits.ConfirmAfter)
+	}
+	if len(w.requests.incomplete) > 0 {
+		warnf(ReasonHourIncomplete, "OpenCost did not report CPU or RAM requests for %s in time; the final charges by Request or Max may be too low",
+			collection.DescribeHours(w.requests.incomplete))
 	}
 	if w.final.IdleGPUs > 0 {
 		warnf(ReasonGPUUsageMissing, "GPUs are reserved but report no usage, so the basis Usage bills nothing for them; unless they are idle, check the DCGM exporter. Allocations: %d, first %.200q",

@@ -31,6 +31,7 @@ type batchWriter struct {
 
 	readConn, writeConn *pgxpool.Conn
 	metered             []*subscriptionState // In the order staged on readConn.
+	payers              []charge.Meters      // See payerOf.
 	rows                []charge.Row         // Buffer reused by computeRows.
 
 	totals batchTotals

@@ -33,6 +33,7 @@ func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscripti
 				FirstWindow: s.windows.First,
 				EndWindow:   s.windows.End,
 				Meters:      s.calculator.Meters(),
+				Payer:       w.payerOf(s.calculator.Meters()),
 			}
 			if s.windows.Current {
 				u.EndWindow = w.plan.pinned.Hour.Add(hour.Length)

@@ -3,32 +3,48 @@ package chargerun
 import (
 	"fmt"
 	"maps"
-	"math/big"
 	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A usageTally sums the cluster's usage in newly finalized hours, and the parts that are
-// not billed: unclaimed usage, which no Subscription selects, and unrated usage, for
-// which the PriceBook has no rate.
+// not billed exactly once.
 type usageTally struct {
 	hours map[time.Time]charge.Claims // The current batch.
 	sum   charge.Claims               // All committed batches.
 	count int                         // The number of hours in sum.
 }
 
-// countUsage adds the usage of one hour to the current batch's tally.
-func (w *batchWriter) countUsage(window time.Time, u charge.Usage, claimed bool) {
-	window = window.UTC()
+// payerOf returns the number that stands for meters in the totals of the usage query.
+// Subscriptions with equal meters and bases share one, which keeps the totals few.
+func (w *batchWriter) payerOf(meters charge.Meters) int32 {
+	same := func(a, b charge.Meter) bool { return a.Name == b.Name && a.Basis == b.Basis }
+	var payer int32
+	for _, known := range w.payers {
+		if slices.EqualFunc(known, meters, same) {
+			return payer
+		}
+		payer++
+	}
+	w.payers = append(w.payers, meters)
+	return payer
+}
+
+// countUsage adds a total of one hour to the current batch's tally.
+func (w *batchWriter) countUsage(total postgres.Usage) {
+	window := total.Hour.UTC()
 	if w.totals.tally.hours[window] == nil {
 		w.totals.tally.hours[window] = charge.Claims{}
 	}
-	w.totals.tally.hours[window].Add(u, claimed, w.plan.priceBooks)
+	for s := range total.Selections(func(payer int32) charge.Meters { return w.payers[payer] }) {
+		w.totals.tally.hours[window].Add(s, total.SubscriptionIndex == postgres.Claimed, w.plan.priceBooks)
+	}
 }
 
 // commitBatch adds the current batch to the totals.
@@ -48,15 +64,10 @@ func (t *usageTally) logTotals(log logr.Logger) {
 	fields := []any{"hours", t.count}
 	for _, m := range slices.SortedFunc(maps.Keys(t.sum), meter.Compare) {
 		if c := t.sum[m]; c.Measured.Sign() > 0 {
-			fields = append(fields, string(m), fmt.Sprintf("%s measured, %s unclaimed, %s without a rate",
-				c.Measured.FloatString(5), formatPercent(c.Unclaimed, c.Measured), formatPercent(c.Unrated, c.Measured)))
+			unclaimed, unrated := c.Shares()
+			fields = append(fields, string(m), fmt.Sprintf("%s measured, %.1f %% unclaimed, %.1f %% without a rate",
+				c.Measured.FloatString(5), 100*unclaimed, 100*unrated))
 		}
 	}
 	log.Info("usage in newly finalized hours", fields...)
-}
-
-// formatPercent formats part/whole as a percentage with one decimal.
-func formatPercent(part, whole *big.Rat) string {
-	percent := new(big.Rat).Quo(part, whole)
-	return percent.Mul(percent, big.NewRat(100, 1)).FloatString(1) + " %"
 }

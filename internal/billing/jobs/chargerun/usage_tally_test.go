@@ -1,12 +1,16 @@
 package chargerun_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // TestUnclaimedIsReported has two pods, of which a Subscription selects one. Each hour
@@ -32,7 +36,8 @@ func TestUnclaimedIsReported(t *testing.T) {
 	if diff := cmp.Diff(want, counted()); diff != "" {
 		t.Errorf("usage claims (a partly billed row is claimed; the current hour is not counted): -want, +got:\n%s", diff)
 	}
-	if wantLog := `"cpuHour"="2.00000 measured, 25.0 % unclaimed, 0.0 % without a rate"`; !strings.Contains(s.log.String(), wantLog) {
+	// The log also counts the quarter of an hour before the activation.
+	if wantLog := `"cpuHour"="2.00000 measured, 43.8 % unclaimed, 0.0 % without a rate"`; !strings.Contains(s.log.String(), wantLog) {
 		t.Errorf("log does not contain %s", wantLog)
 	}
 
@@ -48,5 +53,44 @@ func TestUnclaimedIsReported(t *testing.T) {
 	}
 	if n := strings.Count(s.log.String(), "usage in newly finalized hours"); n != 2 {
 		t.Errorf("usage was logged %d times, want once for each of two hours", n)
+	}
+}
+
+// A run records what the report computes. Two families select a pod with 2 cores and
+// 10 GiB of storage, one of them from half past, and neither Offering meters storage.
+func TestRecordedLeaksAgreeWithTheReport(t *testing.T) {
+	s := newScenario(t)
+	priceBook := s.storeRates("EUR", 20000)
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createSubscription("first", "usage", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.createSubscription("second", "usage", "2026-04-01T12:30:00Z", v1alpha1.UsageSource{Namespace: "app", Name: "api"})
+	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "2", priceBook, true)
+	s.storeAllocation("2026-04-01T13:00:00Z", "api-1", "2", priceBook, true)
+	s.exec("UPDATE provider_allocations SET pv_byte_hours = 10.0 * 2 ^ 30")
+	s.mustRun("2026-04-01T14:00:00Z")
+
+	recorded := s.queryStrings(`SELECT concat_ws(' ', meter, l ->> 'reason', l ->> 'quantity') FROM usage_claims, jsonb_array_elements(unbilled) AS l ORDER BY hour, meter`)
+	got := []string{strings.Join(recorded, ", ")}
+	store, now := report.Store{Pool: s.db.Pool, ClusterID: s.cluster, Aggregation: aggregation}, at("2026-04-01T14:00:00Z")
+	s.must(store.Read(s.Context(), report.Scope{}, func(snap *report.Snapshot) error {
+		r, err := unbilled.Build(s.Context(), snap, bill.MonthOf(now), now)
+		s.must(err)
+		for _, i := range r.Items {
+			got = append(got, fmt.Sprint(i.Meter, " ", i.Reason, " ", i.Amount))
+		}
+		summary, err := unbilled.Summarize(s.Context(), snap, bill.MonthOf(now), now)
+		for _, f := range summary.Findings {
+			got = append(got, fmt.Sprint(f.Meter, " ", f.Amount, " ", len(f.Examples[0].Subscriptions)))
+		}
+		return err
+	}))
+	want := []string{
+		"cpuHour BilledTwice 1, pvGbHour NoMeter 10, cpuHour BilledTwice 2, pvGbHour NoMeter 10",
+		"cpuHour BilledTwice {3 map[EUR:60000]}", "pvGbHour NoMeter {20 map[]}",
+		"cpuHour {3 map[EUR:60000]} 2", "pvGbHour {20 map[]} 2",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("recorded totals, report and summary: -want, +got:\n%s", diff)
 	}
 }

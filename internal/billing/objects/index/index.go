@@ -4,6 +4,7 @@ package index
 
 import (
 	"context"
+	"slices"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -34,6 +35,10 @@ const (
 	// SubscriptionsByParent indexes Subscriptions by their parent's namespace/name.
 	SubscriptionsByParent = "spec.parent"
 
+	// SubscriptionsBySourceNamespace indexes the Subscriptions that have not ended by the
+	// namespaces that their usage sources name.
+	SubscriptionsBySourceNamespace = "spec.usageSources.namespace"
+
 	// OfferingsByRequired indexes Offerings by the namespace/name of each Offering
 	// they require.
 	OfferingsByRequired = "spec.compatibility.requiredOfferings"
@@ -49,6 +54,18 @@ func binding(s *v1alpha1.Subscription) []string {
 	return []string{Binding(s.Status.CompatibilityRoot, s.Spec.OfferingRef.String())}
 }
 
+func sourceNamespaces(s *v1alpha1.Subscription) []string {
+	if s.Status.DeactivatedAt != nil || s.DeletionTimestamp != nil {
+		return nil
+	}
+	namespaces := make([]string, len(s.Spec.UsageSources))
+	for i, u := range s.Spec.UsageSources {
+		namespaces[i] = u.Namespace
+	}
+	slices.Sort(namespaces)
+	return slices.Compact(namespaces)
+}
+
 // AddSubscriptions indexes Subscriptions.
 func AddSubscriptions(ctx context.Context, indexer client.FieldIndexer) error {
 	for field, extract := range map[string]func(*v1alpha1.Subscription) []string{
@@ -58,7 +75,8 @@ func AddSubscriptions(ctx context.Context, indexer client.FieldIndexer) error {
 			}
 			return []string{s.Status.CompatibilityRoot}
 		},
-		SubscriptionsByBinding: binding,
+		SubscriptionsByBinding:         binding,
+		SubscriptionsBySourceNamespace: sourceNamespaces,
 		ActiveSubscriptionsByBinding: func(s *v1alpha1.Subscription) []string {
 			if s.Status.ActivatedAt == nil || s.Status.DeactivatedAt != nil {
 				return nil

@@ -3,6 +3,7 @@
 CREATE TEMPORARY TABLE usage_periods (
     subscription      INTEGER NOT NULL,
     version_id        BIGINT NOT NULL,
+    payer             INTEGER NOT NULL,
     active_from       BIGINT NOT NULL,
     active_to         BIGINT NOT NULL,
     first_window      TIMESTAMPTZ NOT NULL,

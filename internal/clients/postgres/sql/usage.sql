@@ -1,46 +1,15 @@
--- Continues usage_matches.sql: sums exactly what each Subscription's sources consumed per hour and PriceBook, in one
+-- Continues usage_coverage.sql: sums exactly what each Subscription's sources consumed per hour and PriceBook, in one
 -- column per meter. Averages are multiplied by seconds. Division would round, so each sum is still to be divided by
 -- share_seconds: if 600 of a row's 3600 seconds are billable, it is multiplied by 600 and share_seconds is 3600.
 --
 -- The basis is applied to each row before summing; it must agree with charge.Accumulator.Add. greatest ignores NULL, so
 -- a missing request falls back to the usage for Max too. METER.used is the usage of a meter that has another basis.
 --
--- For hours not counted yet it also sums all claimed (-1) and unclaimed (-2) rows, always by usage. OpenCost's
--- reserved namespaces count only if they are claimed.
-, matched AS (
-    -- A row counts once, however many sources of a Subscription select it.
-    SELECT DISTINCT subscription, row FROM matches
-), billable AS (
-    SELECT l.subscription, l."cpuHour_basis" AS cpu_basis, l."gpuHour_basis" AS gpu_basis, l."ramGbHour_basis" AS ram_basis,
-           m.*,
-           m.ended - m.began AS whole,
-           least(m.ended, l.active_to) - greatest(m.began, l.active_from) AS span
-      FROM matched
-      JOIN usage_periods AS l USING (subscription)
-      JOIN measured AS m USING (row)
-), counted AS (
-    SELECT CASE WHEN c.row IS NULL THEN -2 ELSE -1 END AS subscription,
-           m.*,
-           m.ended - m.began AS span
-      FROM measured AS m
-      LEFT JOIN (SELECT DISTINCT row FROM billable WHERE span > 0) AS c USING (row)
-     WHERE m.hour >= @count_first
-       AND m.hour < @count_end
-       AND m.ended > m.began
-       AND (c.row IS NOT NULL OR NOT m.pseudo)
-)
-SELECT subscription AS subscription_index,
-       hour,
-       pricebook_id AS book_id,
-       1::bigint AS share_seconds,
-       sum(cpu_core_usage_avg * CASE WHEN cpu_over_window THEN 3600 ELSE span END) AS "cpuHour",
-       sum(gpu_usage_avg * span)       AS "gpuHour",
-       sum(ram_bytes_usage_avg * span) AS "ramGbHour",
-       sum(pv_byte_hours)              AS "pvGbHour",
-       sum(network_bytes)              AS "networkGb",
-       NULL::numeric AS "cpuHour.used", NULL::numeric AS "gpuHour.used", NULL::numeric AS "ramGbHour.used"
-  FROM counted
- GROUP BY subscription, hour, pricebook_id
+-- For hours not counted yet it also returns the totals of all claimed (-1) and unclaimed (-2) rows.
+SELECT subscription_index, hour, book_id, share_seconds, "cpuHour", "gpuHour", "ramGbHour", "pvGbHour", "networkGb",
+       NULL::numeric AS "cpuHour.used", NULL::numeric AS "gpuHour.used", NULL::numeric AS "ramGbHour.used",
+       payers, "cpuHour.requested", "gpuHour.requested", "ramGbHour.requested"
+  FROM totals
  UNION ALL
 SELECT subscription,
        hour,
@@ -59,7 +28,8 @@ SELECT subscription,
        sum(network_bytes * weight) AS "networkGb",
        sum(cpu.used) FILTER (WHERE cpu_basis IN ('Request', 'Max')),
        sum(gpu_usage_avg * (whole * weight)) FILTER (WHERE gpu_basis IN ('Request', 'Max')),
-       sum(ram_bytes_usage_avg * (whole * weight)) FILTER (WHERE ram_basis IN ('Request', 'Max'))
+       sum(ram_bytes_usage_avg * (whole * weight)) FILTER (WHERE ram_basis IN ('Request', 'Max')),
+       NULL, NULL, NULL, NULL
   FROM billable
  CROSS JOIN LATERAL (SELECT CASE WHEN span = whole THEN 1 ELSE span END) AS part (weight)
  -- A request is averaged over the row's own interval, even if the usage is averaged over the hour.

@@ -11,7 +11,7 @@ import (
 // the collector fetches missed hours.
 var (
 	doubtful = prometheus.NewDesc("finops_allocation_doubtful_hours",
-		"Closed hours without CPU and RAM usage that wait for late data.", nil, nil)
+		"Closed hours that lack usage or requests and wait for late data.", nil, nil)
 
 	overdue = prometheus.NewDesc("finops_allocation_overdue_hours",
 		"Uncollected hours beyond the backfill limit that the next allocation run gives up.", nil, nil)
@@ -32,7 +32,7 @@ var (
 func (f snapshot) collectDoubts(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(doubtful, prometheus.GaugeValue, float64(f.totals.Doubtful))
 	out <- prometheus.MustNewConstMetric(overdue, prometheus.GaugeValue, float64(f.overdue))
-	for _, reason := range []collection.Doubt{collection.NoItems, collection.NoUsage, collection.Missed, collection.ArrivedLate} {
+	for _, reason := range []collection.Doubt{collection.NoItems, collection.NoUsage, collection.NoRequests, collection.Missed, collection.ArrivedLate} {
 		out <- prometheus.MustNewConstMetric(incomplete, prometheus.GaugeValue, float64(f.totals.Incomplete[reason]), string(reason))
 	}
 	out <- prometheus.MustNewConstMetric(unbilledGPUs, prometheus.CounterValue, float64(f.totals.IdleGPURows), "no_usage")

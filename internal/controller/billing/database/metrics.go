@@ -2,7 +2,6 @@ package database
 
 import (
 	"context"
-	"math/big"
 	"sync"
 	"time"
 
@@ -26,7 +25,7 @@ const (
 
 // Progress metrics. The boundary is the time before which all usage is final. A
 // watermark is the last hour whose charges are final for one Subscription. A
-// Subscription claims the usage that its usageSources select.
+// Subscription claims the usage that its usageSources select and its Offering meters.
 var (
 	boundary = prometheus.NewDesc("finops_allocation_boundary_timestamp_seconds",
 		"End of the finalized usage. Metered charges before this time are final.", nil, nil)
@@ -197,13 +196,9 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	collectMissing(out, w.latest.missing)
 	for m, c := range w.latest.claims {
 		if c.Measured.Sign() > 0 { // The ratio is undefined without usage.
-			out <- ratio(unclaimed, string(m), c.Unclaimed, c.Measured)
-			out <- ratio(unrated, string(m), c.Unrated, c.Measured)
+			unclaimedShare, unratedShare := c.Shares()
+			out <- prometheus.MustNewConstMetric(unclaimed, prometheus.GaugeValue, unclaimedShare, string(m))
+			out <- prometheus.MustNewConstMetric(unrated, prometheus.GaugeValue, unratedShare, string(m))
 		}
 	}
-}
-
-func ratio(desc *prometheus.Desc, meter string, part, whole *big.Rat) prometheus.Metric {
-	share, _ := new(big.Rat).Quo(part, whole).Float64()
-	return prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, share, meter)
 }

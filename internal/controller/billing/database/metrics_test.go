@@ -56,15 +56,19 @@ func TestWatcher(t *testing.T) {
 			want:   gauges("1.7750268e+09", "3"), // 07:00: 7, 8 and 9 are missing.
 		},
 		"Claims": {
-			reason: "Only the last counted hour is reported, and unused meters are omitted.",
+			reason: "Only the last counted hour is reported, and unused meters are omitted. Reasons take precedence where they are recorded.",
 			sql: ledger("8 final", "9 final", "10 open") + claim(8, "cpuHour", 9, 9, 0) + claim(9, "cpuHour", 8, 2, 1) +
-				claim(9, "gpuHour", 0, 0, 0),
+				claim(9, "gpuHour", 0, 0, 0) + claim(9, "pvGbHour", 10, 1, 9) + `UPDATE usage_claims SET unbilled = '[
+				{"reason": "NoSubscription", "quantity": "1"}, {"reason": "NoMeter", "quantity": "6.5"},
+				{"reason": "NoRate", "quantity": "2.5"}]' WHERE meter = 'pvGbHour';`,
 			want: gauges("1.7750376e+09", "0") + `# HELP finops_usage_unclaimed_ratio Share of the last final hour's usage that no Subscription claims, by meter.
 # TYPE finops_usage_unclaimed_ratio gauge
 finops_usage_unclaimed_ratio{meter="cpuHour"} 0.25
+finops_usage_unclaimed_ratio{meter="pvGbHour"} 0.75
 # HELP finops_usage_unrated_ratio Share of the last final hour's usage that is claimed but has no rate, by meter.
 # TYPE finops_usage_unrated_ratio gauge
 finops_usage_unrated_ratio{meter="cpuHour"} 0.125
+finops_usage_unrated_ratio{meter="pvGbHour"} 0.25
 `,
 		},
 		"Charges": {
@@ -202,7 +206,7 @@ finops_allocation_boundary_timestamp_seconds ` + boundary + "\n" + text
 type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs, missingIdle int }
 
 func (d doubts) text() string {
-	return fmt.Sprintf(`# HELP finops_allocation_doubtful_hours Closed hours without CPU and RAM usage that wait for late data.
+	return fmt.Sprintf(`# HELP finops_allocation_doubtful_hours Closed hours that lack usage or requests and wait for late data.
 # TYPE finops_allocation_doubtful_hours gauge
 finops_allocation_doubtful_hours %d
 # HELP finops_allocation_overdue_hours Uncollected hours beyond the backfill limit that the next allocation run gives up.
@@ -213,6 +217,7 @@ finops_allocation_overdue_hours %d
 finops_allocation_incomplete_hours{reason="late"} 0
 finops_allocation_incomplete_hours{reason="missed"} %d
 finops_allocation_incomplete_hours{reason="no_items"} 0
+finops_allocation_incomplete_hours{reason="no_requests"} 0
 finops_allocation_incomplete_hours{reason="no_usage"} %d
 # HELP finops_allocation_unbilled_gpu_rows_total Final allocation rows with a GPU count but no GPU usage, or the reverse.
 # TYPE finops_allocation_unbilled_gpu_rows_total counter

@@ -15,7 +15,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/warnings"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
@@ -93,7 +92,7 @@ func (c *specChecker) setCondition(ctx context.Context, s *v1alpha1.Subscription
 	}
 	var found []warning.Warning
 	if s.Status.DeactivatedAt == nil {
-		found = append(objects.SubscriptionWarnings(s), c.overlaps(ctx, s)...)
+		found = slices.Concat(objects.SubscriptionWarnings(s), c.overlaps(ctx, s), objects.MeterWarnings(s, c.offering(ctx, s.Spec.OfferingRef)))
 	}
 	return warnings.SetCondition(&s.Status.Conditions, s.Generation, found)
 }
@@ -113,7 +112,7 @@ func (c *specChecker) overlaps(ctx context.Context, s *v1alpha1.Subscription) []
 	meters := func(of *v1alpha1.Subscription) []string {
 		r := of.Spec.OfferingRef
 		if _, ok := known[r]; !ok {
-			known[r] = c.usageMeters(ctx, r)
+			known[r] = objects.UsageMeters(c.offering(ctx, r))
 		}
 		return known[r]
 	}
@@ -133,17 +132,11 @@ func (c *specChecker) overlaps(ctx context.Context, s *v1alpha1.Subscription) []
 	return found
 }
 
-// usageMeters returns the usage meters of an Offering, or nil if it is missing.
-func (c *specChecker) usageMeters(ctx context.Context, r v1alpha1.ObjectReference) []string {
+// offering returns an Offering, or an empty one if it is missing.
+func (c *specChecker) offering(ctx context.Context, r v1alpha1.ObjectReference) *v1alpha1.Offering {
 	o := &v1alpha1.Offering{}
 	if ok, err := get(ctx, c.cache, "offeringRef", key(r), o); err != nil || !ok {
-		return nil
+		return &v1alpha1.Offering{}
 	}
-	var names []string
-	for _, m := range o.Spec.Pricing.ResourcePricing {
-		if meter.Name(m.Name) != meter.Subscription {
-			names = append(names, string(m.Name))
-		}
-	}
-	return names
+	return o
 }

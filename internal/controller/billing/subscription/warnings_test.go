@@ -131,6 +131,8 @@ func TestOverlapWithinFamily(t *testing.T) {
 		r.awaitWarning(s, "")
 	}
 
+	r.awaitWarning(r.subscribe("no-sources", "", "cpu"), "NoUsageSources: the Offering charges for cpuHour")
+
 	web := r.subscribe("web", "plan", "cpu", withSource("shop", "web"))
 	r.awaitWarning(web, "/plan in the same family, so both are charged for cpuHour")
 	r.awaitWarning(plan, "/web in the same family")

@@ -7,28 +7,34 @@ import (
 )
 
 // Claims track, per meter, how much measured usage is attributed to a
-// Subscription, so that unbilled usage can be reported. An allocation (one
-// workload's usage in one hour) is claimed if any Subscription is billed for any
-// part of it, regardless of which meters its Offering declares.
+// Subscription, so that unbilled usage can be reported.
 type Claims map[meter.Name]*Claim
 
-// A Claim holds the quantities of one meter, in that meter's units. Usage that is
-// neither unclaimed nor unrated is billable.
+// A Claim holds the quantities of one meter, in that meter's units.
 type Claim struct {
-	Measured  *big.Rat
+	Measured *big.Rat
+
+	// These count whole allocations (one workload's usage in one hour). One is claimed
+	// if a Subscription selects any part of it, regardless of its Offering's meters.
 	Unclaimed *big.Rat // Not selected by any Subscription.
 	Unrated   *big.Rat // Selected, but without a PriceBook or a rate.
+
+	// Unbilled is exact about meters and seconds. It is nil if it was not recorded.
+	Unbilled Leaks
 }
 
-// Add counts u as either entirely claimed or entirely unclaimed.
-func (c Claims) Add(u Usage, claimed bool, books PriceBooks) {
-	claim := c.forMeter(u.Meter)
-	claim.Measured.Add(claim.Measured, u.Quantity)
+// Add counts a Selection. claimed is true if its allocations are claimed.
+func (c Claims) Add(s Selection, claimed bool, books PriceBooks) {
+	claim := c.forMeter(s.Meter)
+	claim.Measured.Add(claim.Measured, s.Quantity)
 	switch {
 	case !claimed:
-		claim.Unclaimed.Add(claim.Unclaimed, u.Quantity)
-	case !books.rated(u):
-		claim.Unrated.Add(claim.Unrated, u.Quantity)
+		claim.Unclaimed.Add(claim.Unclaimed, s.Quantity)
+	case !books.rated(s.Usage):
+		claim.Unrated.Add(claim.Unrated, s.Quantity)
+	}
+	if leak, _, found := s.Leak(books); found {
+		claim.Unbilled = claim.Unbilled.With(leak)
 	}
 }
 
@@ -39,12 +45,32 @@ func (c Claims) Merge(other Claims) {
 		claim.Measured.Add(claim.Measured, o.Measured)
 		claim.Unclaimed.Add(claim.Unclaimed, o.Unclaimed)
 		claim.Unrated.Add(claim.Unrated, o.Unrated)
+		for _, leak := range o.Unbilled {
+			claim.Unbilled = claim.Unbilled.With(leak)
+		}
 	}
 }
 
 func (c Claims) forMeter(m meter.Name) *Claim {
 	if c[m] == nil {
-		c[m] = &Claim{Measured: new(big.Rat), Unclaimed: new(big.Rat), Unrated: new(big.Rat)}
+		c[m] = &Claim{Measured: new(big.Rat), Unclaimed: new(big.Rat), Unrated: new(big.Rat), Unbilled: Leaks{}}
 	}
 	return c[m]
+}
+
+// Share returns part / Measured. Requests can exceed the usage, so it is capped at 1.
+func (c *Claim) Share(part *big.Rat) float64 {
+	if part.Cmp(c.Measured) >= 0 {
+		return float64(part.Sign())
+	}
+	share, _ := new(big.Rat).Quo(part, c.Measured).Float64()
+	return share
+}
+
+// Shares returns the shares that are charged to no Subscription, and that lack a rate.
+func (c *Claim) Shares() (unclaimed, unrated float64) {
+	if c.Unbilled == nil {
+		return c.Share(c.Unclaimed), c.Share(c.Unrated)
+	}
+	return c.Share(c.Unbilled.Where(LeakReason.Unclaimed).Quantity()), c.Share(c.Unbilled.Of(NoRate).Quantity())
 }

@@ -18,7 +18,7 @@ func TestClaims(t *testing.T) {
 	books := PriceBooks{7: {ID: 7, Rates: Rates{meter.CPUHour: 31000}}}
 	add := func(c Claims, book, coreSeconds, networkBytes int64, claimed bool) {
 		for _, u := range used(book, 1, 1, map[meter.Name]string{meter.CPUHour: fmt.Sprint(coreSeconds), meter.NetworkGb: fmt.Sprint(networkBytes)}) {
-			c.Add(u, claimed, books)
+			c.Add(Selection{Usage: u}, claimed, books)
 		}
 	}
 	first, second := Claims{}, Claims{}

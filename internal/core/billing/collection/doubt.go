@@ -15,11 +15,17 @@ type Doubt string
 
 // The values of allocation_hours.doubt.
 const (
-	NoItems     Doubt = "no_items" // The response was empty.
-	NoUsage     Doubt = "no_usage" // No item had CPU or RAM usage.
-	Missed      Doubt = "missed"   // The hour passed the backfill limit without a complete response.
-	ArrivedLate Doubt = "late"     // Usage arrived after billing stopped waiting for the hour.
+	NoItems     Doubt = "no_items"    // The response was empty.
+	NoUsage     Doubt = "no_usage"    // No item had CPU or RAM usage.
+	NoRequests  Doubt = "no_requests" // The items had lost CPU or RAM requests that are billed.
+	Missed      Doubt = "missed"      // The hour passed the backfill limit without a complete response.
+	ArrivedLate Doubt = "late"        // Usage arrived after billing stopped waiting for the hour.
 )
+
+// Closed reports whether hour h has ended and precedes the pinned hour.
+func Closed(h, pinned, now time.Time) bool {
+	return h.Before(pinned) && !now.Before(h.Add(hour.Length))
+}
 
 // DoubtAfter returns the doubt about an hour after a response from OpenCost. pinned
 // is the run's scheduled hour. Failed fetches and unfinished hours change nothing.
@@ -27,15 +33,16 @@ const (
 // Running containers always use memory, so a past hour without usage indicates a
 // monitoring outage.
 func DoubtAfter(before Entry, result FetchResult, pinned, now time.Time) Doubt {
-	closed := before.Hour.Before(pinned) && !now.Before(before.Hour.Add(hour.Length))
 	waitEnded := before.Doubt == Missed || before.Doubt == ArrivedLate || before.State == Empty && before.Doubt != ""
 	switch {
-	case result.Failed || !closed:
+	case result.Failed || !Closed(before.Hour, pinned, now):
 		return before.Doubt
 	case result.measured() && waitEnded:
 		return ArrivedLate
-	case result.measured():
+	case result.complete():
 		return ""
+	case result.measured():
+		return NoRequests
 	case waitEnded:
 		return before.Doubt
 	case result.Items > 0:
@@ -57,7 +64,7 @@ func (l Limits) PredatesCollection(h time.Time, known Ledger) bool {
 	return known.First.IsZero() || h.Before(known.First.Add(time.Duration(l.LookbackHours)*hour.Length))
 }
 
-// confirms reports whether a response without usage can be believed, so that
+// confirms reports whether a response without usage or requests can be believed, so that
 // billing stops waiting for the hour. The request must have started at least
 // ConfirmAfter after the hour ended.
 //

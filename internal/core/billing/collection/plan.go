@@ -64,13 +64,15 @@ type FetchResult struct {
 	StartedAt time.Time
 
 	NoUsage    bool // No item has CPU or RAM usage.
+	NoRequests bool // The items have lost requests that are billed.
 	MayBeEmpty bool // An empty response is plausible; see PredatesCollection.
 }
 
 func (result FetchResult) measured() bool { return result.Items > 0 && !result.NoUsage }
+func (result FetchResult) complete() bool { return result.measured() && !result.NoRequests }
 
-// NextState returns the state of an hour after a fetch. An hour without usage
-// stays open until that is confirmed, and is then finalized with the rows it has.
+// NextState returns the state of an hour after a fetch. An hour without usage or
+// requests stays open until that is confirmed, and is then finalized with the rows it has.
 // A failed fetch does not reopen an hour that was confirmed empty.
 func (l Limits) NextState(before Entry, result FetchResult, pinned, now time.Time) State {
 	switch {
@@ -78,7 +80,7 @@ func (l Limits) NextState(before Entry, result FetchResult, pinned, now time.Tim
 		return Empty
 	case result.Failed:
 		return Failed
-	case !result.measured() && !l.confirms(before, result):
+	case !result.complete() && !l.confirms(before, result):
 		return Open
 	case result.Items == 0 && !before.stored():
 		return Empty

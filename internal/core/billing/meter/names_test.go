@@ -33,9 +33,11 @@ var allowed = []string{
 	"clients/postgres/sql/add_pricebook.sql",
 	"clients/postgres/sql/allocations.sql",
 	"clients/postgres/sql/create_usage_periods.sql",
-	"clients/postgres/sql/inline_usage.sql",
+	"clients/postgres/sql/billed_by_request.sql",
+	"clients/postgres/sql/inline_sources.sql",
 	"clients/postgres/sql/recorded_pricebooks.sql",
 	"clients/postgres/sql/usage.sql",
+	"clients/postgres/sql/usage_coverage.sql",
 }
 
 // Code that names a built-in meter would not handle other meters.

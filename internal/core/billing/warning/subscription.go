@@ -3,6 +3,7 @@ package warning
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
@@ -95,6 +96,27 @@ func Overlap(i int, other ref.Key, meters []string) Warning {
 	return newf(ReasonUsageSourcesOverlap,
 		"usageSources[%d] overlaps a source of Subscription %s in the same family, so both are charged for %s; narrow one of the sources",
 		i, other, strings.Join(meters, ", "))
+}
+
+// AlreadyBilled is the warning for source i of a Subscription in the given namespace, when
+// another one is charged for the same workloads. One of another namespace may belong to
+// another tenant, so it is not named.
+func AlreadyBilled(i int, namespace string, other ref.Key, meters []string) Warning {
+	who := "a Subscription in another namespace"
+	if other.Namespace == namespace {
+		who = "Subscription " + other.String()
+	}
+	return newf(ReasonUsageAlreadyBilled,
+		"usageSources[%d] overlaps a source of %s, so both would be charged for %s; narrow one of the sources", i, who, strings.Join(meters, ", "))
+}
+
+// NoSources warns if an Offering has usage meters and no source selects any usage for them.
+func NoSources(sources []Source, meters []string) []Warning {
+	if len(meters) == 0 || slices.ContainsFunc(sources, func(s Source) bool { return !s.ignored() }) {
+		return nil
+	}
+	return []Warning{newf(ReasonNoUsageSources,
+		"the Offering charges for %s, but usageSources selects no workload, so no usage is billed; add a source with the workloads' namespace", strings.Join(meters, ", "))}
 }
 
 // SourcesChanged warns about an edit of usageSources. Order and duplicates do not

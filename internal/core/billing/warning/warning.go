@@ -16,6 +16,8 @@ const (
 	ReasonInvalidUsageSource       Reason = "InvalidUsageSource"
 	ReasonUsageSourceAllNamespaces Reason = "UsageSourceAllNamespaces"
 	ReasonUsageSourcesOverlap      Reason = "UsageSourcesOverlap"
+	ReasonUsageAlreadyBilled       Reason = "UsageAlreadyBilled"
+	ReasonNoUsageSources           Reason = "NoUsageSources"
 	ReasonUsageSourcesChanged      Reason = "UsageSourcesChanged"
 	ReasonTargetChanged            Reason = "TargetChanged"
 	ReasonShortFeePeriod           Reason = "ShortFeePeriod"

@@ -21,6 +21,15 @@ CALL repeat_daily('provider_allocations', $$
            hour + $1, hour + $1, hour + ($1 + '1 hour'), '2026-02-01Z', true, 60, cores, bytes, 1, 'EUR'
       FROM day_usage $$);
 
+-- The totals that charge runs record. Only the last hour has unbilled usage, for which close reads its allocations.
+INSERT INTO usage_claims (cluster_id, aggregation, hour, counted_at, meter, measured, unclaimed, unrated, unbilled, rules_applied, basis_applied)
+SELECT 'bench', 'namespace,pod,container', hour + day * interval '24 hours', '2026-02-01Z', source, sum(quantity), 0, 0,
+       CASE WHEN hour + day * interval '24 hours' < '2026-01-31 23:00Z' THEN '[]'::jsonb
+            ELSE '[{"reason": "NoSubscription", "pricebookId": 1, "quantity": "1"}]' END, true, true
+  FROM day_charges, generate_series(0, 30) AS day
+ WHERE source <> 'subscription'
+ GROUP BY hour, day, source;
+
 CALL repeat_daily('subscription_charges', $$
     INSERT INTO subscription_charges_2026_01 (cluster_id, subscription_uid, subscription_version_id, offering_version_id,
            window_start, window_end, created_at, updated_at, finalized,

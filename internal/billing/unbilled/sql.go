@@ -1,4 +1,4 @@
-package doctor
+package unbilled
 
 import (
 	"embed"

@@ -1,0 +1,131 @@
+// Package unbilled finds the usage that no Subscription pays for, or that several do. It
+// always reads the whole cluster and names the Subscriptions of all tenants, so the
+// billing API must not serve it.
+package unbilled
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// A Report covers the hours of a period whose usage is final and still stored. Its costs
+// are at the rates of each hour's PriceBook, without margins.
+type Report struct {
+	bill.Period
+
+	Hours  int     `json:"hours"` // The number of hours covered.
+	Gaps   []Gap   `json:"gaps"`
+	Meters []Total `json:"meters"`
+	Items  []Item  `json:"items"`
+
+	// Unused lists the selected namespaces that had no workload.
+	Unused []string `json:"-"`
+}
+
+// An Amount is a decimal quantity in a meter's unit, and the cost of the part that has a rate.
+type Amount struct {
+	Quantity string    `json:"quantity"`
+	Cost     bill.Sums `json:"cost"`
+}
+
+// A Total sums the items of a meter.
+type Total struct {
+	Meter       meter.Name `json:"meter"`
+	Measured    string     `json:"measured"`
+	Unclaimed   Amount     `json:"unclaimed"`
+	Unrated     Amount     `json:"unrated"`
+	BilledTwice Amount     `json:"billedTwice"`
+}
+
+// An Item is the usage of one namespace and meter that leaks for one reason. Usage that
+// is billed twice has an Item for each set of Subscriptions.
+type Item struct {
+	Amount
+	bill.Period // From its first to its last hour.
+
+	Namespace string            `json:"namespace"` // Of the workloads.
+	Meter     meter.Name        `json:"meter"`
+	Reason    charge.LeakReason `json:"reason"`
+
+	Subscriptions []Subscription `json:"subscriptions"`
+}
+
+// A Subscription selects the usage of an Item.
+type Subscription struct {
+	UID  string `json:"uid"`
+	Name string `json:"name"` // NAMESPACE/NAME.
+}
+
+// Names lists the Subscriptions of the item. It counts those beyond limit.
+func (i Item) Names(limit int) string {
+	names := make([]string, len(i.Subscriptions))
+	for n, s := range i.Subscriptions {
+		names[n] = s.Name
+	}
+	return Abridge(names, limit)
+}
+
+// Build computes the report from the stored allocations. The scope of the snapshot
+// selects the namespaces of the workloads. Hours after now are left out.
+func Build(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Report, error) {
+	if period.From.After(now) {
+		return Report{}, bill.Invalidf("the period %s has not started: choose an earlier one, such as last-month", period)
+	}
+	hours, err := readHours(ctx, snap, period, now)
+	if err != nil {
+		return Report{}, err
+	}
+	t, err := newTally(ctx, snap, snap.Scope)
+	if err != nil {
+		return Report{}, err
+	}
+	r := Report{Period: period, Gaps: gapsOf(hours), Meters: []Total{}}
+	hours = slices.DeleteFunc(hours, func(h storedHour) bool { return !h.Final })
+	if err := t.addAllocations(ctx, hours); err != nil {
+		return Report{}, err
+	}
+	r.Hours = len(hours)
+	r.Unused = slices.DeleteFunc(slices.Clone(snap.Scope.Namespaces), func(namespace string) bool { return t.namespaces[namespace] })
+	for _, m := range t.meters() {
+		c := t.claims[m]
+		r.Meters = append(r.Meters, Total{
+			Meter: m, Measured: charge.FormatQuantity(c.Measured), Unclaimed: t.amount(m, c.Unbilled.Where(charge.LeakReason.Unclaimed)),
+			Unrated: t.amount(m, c.Unbilled.Of(charge.NoRate)), BilledTwice: t.amount(m, c.Unbilled.Of(charge.BilledTwice)),
+		})
+	}
+	r.Items = t.sortedItems()
+	return r, t.err
+}
+
+// sortedItems returns the items by namespace, meter and reason.
+func (t *tally) sortedItems() []Item {
+	keys := slices.SortedFunc(maps.Keys(t.items), func(a, b itemKey) int {
+		return cmp.Or(cmp.Compare(a.namespace, b.namespace), meter.Compare(a.meter, b.meter), cmp.Compare(a.reason, b.reason), cmp.Compare(a.payers, b.payers))
+	})
+	items := make([]Item, len(keys))
+	for i, k := range keys {
+		sum := t.items[k]
+		subscriptions := slices.AppendSeq([]Subscription{}, maps.Keys(sum.subscriptions))
+		slices.SortFunc(subscriptions, func(a, b Subscription) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID)) })
+		items[i] = Item{Namespace: k.namespace, Meter: k.meter, Reason: k.reason, Amount: t.amount(k.meter, sum.leaks), Period: sum.period, Subscriptions: subscriptions}
+	}
+	return items
+}
+
+// Abridge joins up to limit words and counts the rest.
+func Abridge(words []string, limit int) string {
+	if len(words) > limit {
+		return fmt.Sprintf("%s and %d more", strings.Join(words[:limit], ", "), len(words)-limit)
+	}
+	return strings.Join(words, ", ")
+}

@@ -1,0 +1,68 @@
+package unbilled
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+)
+
+// A span is a range of hours in which a Subscription has the same usage sources. Its
+// Payer is its position among all spans.
+type span struct {
+	Subscription
+	postgres.MeteredSubscription
+
+	OfferingVersionID int64
+}
+
+// readSpans returns the spans that cover hours, which must be sorted and not empty.
+func readSpans(ctx context.Context, snap *report.Snapshot, hours []storedHour) ([]span, error) {
+	starts, finalAt := make([]time.Time, len(hours)), make([]time.Time, len(hours))
+	for i, h := range hours {
+		starts[i], finalAt[i] = h.Hour, cmp.Or(h.CountedAt, h.Hour.Add(hour.Length))
+	}
+	spans, err := postgres.All[span](ctx, snap.Tx, snap.Query("the usage sources", sqlFile("spans"), pgx.NamedArgs{
+		"from": starts[0], "to": starts[len(starts)-1].Add(hour.Length), "hours": starts, "final_at": finalAt,
+	}))
+	if err != nil {
+		return nil, err
+	}
+	ids := make([]int64, len(spans))
+	for i := range spans {
+		ids[i] = spans[i].OfferingVersionID
+	}
+	slices.Sort(ids)
+	offerings, err := postgres.OfferingVersions(ctx, snap.Tx, snap.ClusterID, slices.Compact(ids))
+	meters := map[int64]charge.Meters{}
+	for _, o := range offerings {
+		terms, _ := objects.RecordedTerms(o) // Invalid terms charge nothing, like empty ones.
+		meters[o.ID] = terms.Meters
+	}
+	var payer int32
+	for i := range spans {
+		spans[i].Meters, spans[i].Payer = meters[spans[i].OfferingVersionID], payer
+		payer++
+	}
+	return spans, err
+}
+
+// during yields the spans that have an hour in [first, end).
+func during(spans []span, first, end time.Time) iter.Seq[postgres.MeteredSubscription] {
+	return func(yield func(postgres.MeteredSubscription) bool) {
+		for i := range spans {
+			if s := &spans[i]; s.FirstWindow.Before(end) && s.EndWindow.After(first) && !yield(s.MeteredSubscription) {
+				return
+			}
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package unbilled
+
+import (
+	"context"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// A Kind groups the reasons for which usage leaks.
+type Kind string
+
+// The kinds.
+const (
+	Unclaimed Kind = "is billed to no Subscription"
+	Unrated   Kind = "has no rate"
+	Doubled   Kind = "is billed twice"
+)
+
+func kindOf(reason charge.LeakReason) Kind {
+	switch {
+	case reason.Unclaimed():
+		return Unclaimed
+	case reason == charge.NoRate:
+		return Unrated
+	}
+	return Doubled
+}
+
+// A Summary has the totals of a Report, but only examples of its items.
+type Summary struct {
+	Hours    int // The number of hours covered.
+	Findings []Finding
+}
+
+// A Finding is the usage of one meter that leaks in one way.
+type Finding struct {
+	Amount
+
+	Meter meter.Name
+	Kind  Kind
+
+	// Parts of the measured usage, for Unclaimed: all of it, and what a Subscription
+	// selects without paying for it.
+	Share, SelectedShare float64
+
+	Examples []Item // The largest first.
+}
+
+// String describes the finding and its first examples.
+func (f Finding) String() string {
+	const shown = 3
+	var text strings.Builder
+	fmt.Fprintf(&text, "%s %s: ", f.Meter, f.Kind)
+	if f.Kind == Unclaimed {
+		fmt.Fprintf(&text, "%.3g%%, ", 100*f.Share)
+	}
+	fmt.Fprintf(&text, "%s %s", Round(f.Quantity), meter.Lookup(f.Meter).DisplayUnit)
+	for _, currency := range bill.Currencies(f.Cost) {
+		fmt.Fprintf(&text, ", %s %s", Round(f.Cost[currency].Decimal()), currency)
+	}
+	examples := make([]string, min(len(f.Examples), shown))
+	for i := range examples {
+		e := f.Examples[i]
+		examples[i] = fmt.Sprintf("%s (%s)", e.Namespace, strings.TrimSuffix(string(e.Reason)+": "+e.Names(shown), ": "))
+	}
+	if len(examples) > 0 {
+		text.WriteString(", such as in " + strings.Join(examples, ", "))
+	}
+	return text.String()
+}
+
+// Round shortens a decimal to two places, unless that would show it as zero.
+func Round(decimal string) string {
+	if q := parse(decimal); q.Cmp(big.NewRat(1, 100)) >= 0 {
+		return q.FloatString(2)
+	}
+	return decimal
+}
+
+func parse(decimal string) *big.Rat {
+	q, _ := new(big.Rat).SetString(decimal) // This package has formatted it.
+	return q
+}
+
+// recordedClaim is a row of recorded.sql.
+type recordedClaim struct {
+	Hour        time.Time
+	Aggregation string
+	Meter       meter.Name
+	Measured    *big.Rat
+	Unbilled    charge.Leaks
+}
+
+// Summarize covers the whole cluster. It takes the totals that the charge runs recorded,
+// which outlive retention. It reads allocations only for hours without them, and for the
+// last hour of each finding, which supplies the examples.
+func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Summary, error) {
+	hours, err := readHours(ctx, snap, period, now)
+	if err != nil {
+		return Summary{}, err
+	}
+	recorded := map[time.Time][]recordedClaim{}
+	q := snap.Query("the recorded totals", sqlFile("recorded"), pgx.NamedArgs{"from": period.From, "to": period.To})
+	err = postgres.Each(ctx, snap.Tx, q, func(c *recordedClaim) error {
+		recorded[c.Hour] = append(recorded[c.Hour], *c)
+		return nil
+	})
+	if err != nil {
+		return Summary{}, err
+	}
+	t, err := newTally(ctx, snap, report.Scope{})
+	if err != nil {
+		return Summary{}, err
+	}
+	toRead, counted := t.addRecorded(hours, recorded)
+	if err := t.addAllocations(ctx, toRead); err != nil {
+		return Summary{}, err
+	}
+	// An absurd cost stays capped: an error would keep the month from being closed.
+	return Summary{Hours: len(toRead) + counted, Findings: t.findings()}, nil
+}
+
+// addRecorded adds the recorded totals of all hours but those whose allocations must be
+// read. It returns the latter, and the number of hours added.
+func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim) (toRead []storedHour, added int) {
+	type finding struct {
+		meter meter.Name
+		kind  Kind
+	}
+	hasExample := map[finding]bool{}
+	for _, h := range slices.Backward(hours) {
+		claims := slices.DeleteFunc(recorded[h.Hour], func(c recordedClaim) bool { return c.Aggregation != h.Aggregation })
+		read := h.Final && len(claims) == 0
+		for _, c := range claims {
+			for _, l := range c.Unbilled {
+				if f := (finding{c.Meter, kindOf(l.Reason)}); h.Final && !hasExample[f] {
+					hasExample[f], read = true, true
+				}
+			}
+		}
+		if read {
+			toRead = append(toRead, h)
+			continue
+		}
+		for _, c := range claims {
+			t.claims.Merge(charge.Claims{c.Meter: {Measured: c.Measured, Unclaimed: new(big.Rat), Unrated: new(big.Rat), Unbilled: c.Unbilled}})
+		}
+		added += min(len(claims), 1)
+	}
+	slices.Reverse(toRead)
+	return toRead, added
+}
+
+func (t *tally) findings() []Finding {
+	items := t.sortedItems()
+	quantities := make(map[string]*big.Rat, len(items))
+	for _, i := range items {
+		quantities[i.Quantity] = parse(i.Quantity)
+	}
+	slices.SortStableFunc(items, func(a, b Item) int { return quantities[b.Quantity].Cmp(quantities[a.Quantity]) })
+
+	var findings []Finding
+	for _, m := range t.meters() {
+		c := t.claims[m]
+		for _, kind := range []Kind{Unclaimed, Unrated, Doubled} {
+			leaks := c.Unbilled.Where(func(r charge.LeakReason) bool { return kindOf(r) == kind })
+			if len(leaks) == 0 {
+				continue
+			}
+			f := Finding{Amount: t.amount(m, leaks), Meter: m, Kind: kind}
+			if kind == Unclaimed {
+				f.Share, f.SelectedShare = c.Share(leaks.Quantity()), c.Share(leaks.Of(charge.NoMeter, charge.NoRequest).Quantity())
+			}
+			f.Examples = slices.DeleteFunc(slices.Clone(items), func(i Item) bool { return i.Meter != m || kindOf(i.Reason) != kind })
+			findings = append(findings, f)
+		}
+	}
+	return findings
+}
+
+// Free reports whether the usage is unclaimed and would cost nothing anyway, as with a
+// meter that the operator does not sell.
+func (f Finding) Free() bool { return f.Kind == Unclaimed && len(f.Cost) == 0 }

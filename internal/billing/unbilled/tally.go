@@ -1,0 +1,148 @@
+package unbilled
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// maxBatchHours bounds the allocations that one statement matches.
+const maxBatchHours = 24
+
+// A tally adds up leaks by meter, and by item where it reads the allocations.
+type tally struct {
+	snap  *report.Snapshot
+	scope report.Scope // Of the workloads.
+	books charge.PriceBooks
+
+	claims     charge.Claims
+	items      map[itemKey]*itemSum
+	namespaces map[string]bool // Those with a workload.
+
+	err error // The first overflow of a cost.
+}
+
+type itemKey struct {
+	namespace string
+	meter     meter.Name
+	reason    charge.LeakReason
+	payers    string // The sorted uids, only for BilledTwice.
+}
+
+type itemSum struct {
+	leaks         charge.Leaks
+	period        bill.Period
+	subscriptions map[Subscription]bool
+}
+
+func newTally(ctx context.Context, snap *report.Snapshot, scope report.Scope) (*tally, error) {
+	books, err := postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
+	return &tally{snap: snap, scope: scope, books: books, claims: charge.Claims{}, items: map[itemKey]*itemSum{}, namespaces: map[string]bool{}}, err
+}
+
+// addAllocations matches the allocations of sorted hours with the usage sources.
+func (t *tally) addAllocations(ctx context.Context, hours []storedHour) error {
+	if len(hours) == 0 {
+		return nil
+	}
+	spans, err := readSpans(ctx, t.snap, hours)
+	for err == nil && len(hours) > 0 {
+		q := postgres.UsageQuery{ClusterID: t.snap.ClusterID, Aggregation: hours[0].Aggregation, First: hours[0].Hour, End: hours[0].Hour}
+		for n := 0; n < maxBatchHours && len(hours) > 0 && hours[0].Hour.Equal(q.End) && hours[0].Aggregation == q.Aggregation; n++ {
+			q.End, hours = q.End.Add(hour.Length), hours[1:]
+		}
+		q.Inline = during(spans, q.First, q.End)
+		err = postgres.ReadNamespaceTotals(ctx, t.snap.Tx, q, func(total postgres.Usage) { t.add(total, spans) })
+	}
+	return err
+}
+
+func (t *tally) add(total postgres.Usage, spans []span) {
+	if !t.scope.Contains(total.Namespace) {
+		return
+	}
+	t.namespaces[total.Namespace] = true
+	for s := range total.Selections(func(payer int32) charge.Meters { return spans[payer].Meters }) {
+		t.claims.Add(s, total.SubscriptionIndex == postgres.Claimed, t.books)
+		leak, involved, found := s.Leak(t.books)
+		if !found {
+			continue
+		}
+		subscriptions := make([]Subscription, len(involved))
+		for n, i := range involved {
+			subscriptions[n] = spans[total.Payers[i]].Subscription
+		}
+		t.item(keyOf(total.Namespace, s.Meter, leak.Reason, subscriptions)).
+			add(leak, bill.Period{From: total.Hour, To: total.LastHour.Add(hour.Length)}, subscriptions)
+	}
+}
+
+func keyOf(namespace string, m meter.Name, reason charge.LeakReason, subscriptions []Subscription) itemKey {
+	var uids []string
+	if reason == charge.BilledTwice {
+		for _, s := range subscriptions {
+			uids = append(uids, s.UID)
+		}
+		slices.Sort(uids)
+	}
+	return itemKey{namespace: namespace, meter: m, reason: reason, payers: strings.Join(uids, ",")}
+}
+
+func (t *tally) item(key itemKey) *itemSum {
+	if t.items[key] == nil {
+		t.items[key] = &itemSum{subscriptions: map[Subscription]bool{}}
+	}
+	return t.items[key]
+}
+
+func (sum *itemSum) add(leak charge.Leak, p bill.Period, subscriptions []Subscription) {
+	sum.leaks = sum.leaks.With(leak)
+	if sum.period.From.IsZero() || p.From.Before(sum.period.From) {
+		sum.period.From = p.From
+	}
+	if p.To.After(sum.period.To) {
+		sum.period.To = p.To
+	}
+	for _, s := range subscriptions {
+		sum.subscriptions[s] = true
+	}
+}
+
+// meters returns the meters that have usage or a leak, in their usual order.
+func (t *tally) meters() []meter.Name {
+	return slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.claims), meter.Compare), func(m meter.Name) bool {
+		return t.claims[m].Measured.Sign() == 0 && len(t.claims[m].Unbilled) == 0
+	})
+}
+
+// amount prices leaks, rounding down once per currency. A cost that overflows is capped
+// and sets t.err.
+func (t *tally) amount(m meter.Name, leaks charge.Leaks) Amount {
+	exact := map[string]*big.Rat{}
+	for _, l := range leaks {
+		book := t.books[l.BookID]
+		cost := new(big.Rat).Mul(l.Quantity, big.NewRat(int64(book.Rates[m]), 1))
+		exact[book.Currency] = cost.Add(cost, cmp.Or(exact[book.Currency], new(big.Rat)))
+	}
+	a := Amount{Quantity: charge.FormatQuantity(leaks.Quantity())}
+	for currency, cost := range exact {
+		micros, err := money.Floor(cost)
+		if err != nil {
+			micros = math.MaxInt64
+		}
+		t.err = cmp.Or(t.err, err, a.Cost.Add(currency, bill.Micros(micros)))
+	}
+	return a
+}

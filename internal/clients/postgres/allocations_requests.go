@@ -1,0 +1,33 @@
+package postgres
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+)
+
+// billedAbsentRequests returns those of b.AbsentRequests that a Subscription pays for.
+func (b Batch) billedAbsentRequests(ctx context.Context, tx pgx.Tx) (collection.Requests, error) {
+	if !b.AbsentRequests.Any() {
+		return collection.Requests{}, nil
+	}
+	billed, err := One[collection.Requests](ctx, tx, NewQuery("", sqlFile("billed_by_request"), pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "hour": b.Hour}))
+	return billed.And(b.AbsentRequests), err
+}
+
+// checkRequests reports whether the staged rows have lost b.AbsentRequests, and if so,
+// whether the stored rows are complete and must be kept.
+func (b Batch) checkRequests(ctx context.Context, tx pgx.Tx) (lost, keep bool, err error) {
+	if !b.AbsentRequests.Any() {
+		return false, false, nil
+	}
+	args := b.key()
+	args["cpu"], args["ram"] = b.AbsentRequests.CPU, b.AbsentRequests.RAM
+	if keep, err = One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_requests"), args)); err != nil || keep {
+		return keep, keep, err
+	}
+	lost, err = One[bool](ctx, tx, NewQuery("", sqlFile("requests_lost"), args))
+	return lost, false, err
+}

@@ -1,0 +1,2 @@
+{{inline_sources}}
+SELECT totals.* FROM ({{usage_matches}}{{usage_coverage}} SELECT * FROM totals) AS totals
