@@ -53,6 +53,13 @@ func ParsePrices(data []byte) (Prices, error) {
 }
 
 func (p *Prices) addDocuments(data []byte) error {
+	data, err := manifest.Clean(data)
+	if err == nil {
+		err = manifest.Fields(data, checkNumber)
+	}
+	if err != nil {
+		return err
+	}
 	documents, err := manifest.Read[json.RawMessage](data, manifest.Strict)
 	for i, document := range documents {
 		if err := p.addObject(document); err != nil {

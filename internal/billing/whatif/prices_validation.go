@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
@@ -21,6 +22,18 @@ var (
 	currencyCode = regexp.MustCompile(`^[A-Z]{3}$`)
 	plainDecimal = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?)?$`)
 )
+
+// YAML reads 300.000 and 300.00 as 300, and 0300 as the octal number 192. A single .0 is
+// how programs write a whole number.
+var misreadNumber = regexp.MustCompile(`^([0-9]+\.0{2,}|0[0-9]+)$`)
+
+// checkNumber refuses a whole number whose spelling suggests another value.
+func checkNumber(line int, key, value string) error {
+	if (strings.HasSuffix(key, "Micros") || strings.HasSuffix(key, "Milli")) && misreadNumber.MatchString(value) {
+		return fmt.Errorf("line %d: %.60s %.60s is ambiguous; write a whole number without separators or leading zeros: 300.00 is 300000000 micros", line, key, value)
+	}
+	return nil
+}
 
 func (p *Prices) addPriceBook(object []byte) error {
 	var book v1alpha1.PriceBook

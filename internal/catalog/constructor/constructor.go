@@ -53,10 +53,13 @@ func Read(path string, stdin io.Reader) (file string, text []byte, err error) {
 	} else {
 		text, err = readFile(path)
 	}
-	if err == nil {
-		text, err = manifest.ToUTF8(text)
+	if err != nil {
+		return path, nil, err
 	}
-	return path, text, err
+	if text, err = manifest.Clean(text); err != nil {
+		return path, nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return path, text, nil
 }
 
 // Build is Load for the text of a file. Relative input paths start at dir.

@@ -1,4 +1,4 @@
-// Package manifest splits YAML and JSON files into documents, whatever their line endings.
+// Package manifest splits YAML and JSON files into documents, whatever editor or web page they came from.
 package manifest
 
 import (
@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"strings"
 
 	goyaml "go.yaml.in/yaml/v3"
 	"golang.org/x/text/encoding/unicode"
@@ -29,11 +28,11 @@ const (
 // Read decodes each document as JSON into a T; one with only comments counts as null.
 // With an error, it returns the documents that precede the invalid one.
 func Read[T any](data []byte, mode Mode) (documents []T, _ error) {
-	data, err := ToUTF8(data)
+	data, err := Clean(data)
 	if err != nil {
 		return nil, err
 	}
-	text := strings.NewReader(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data)))
+	text := bytes.NewReader(data)
 	var decode func(into any) error
 	if mode == Strict {
 		reader := utilyaml.NewYAMLReader(bufio.NewReader(text))
