@@ -14,7 +14,7 @@ resourceRefs:
 assertAll:
   - celExpr: "a.status.active && a.status.conditions.exists(c, c.type == 'Active' && c.status == 'True' && c.reason == 'Activated')"
   - celExpr: "a.status.ready == 'True' && a.status.observedGeneration == a.metadata.generation"
-  - celExpr: "a.status.activePricing['CPU'] == '0.025' && size(a.status.activePricing) == 11"
+  - celExpr: "a.status.activePricing['CPU'] == '0.025' && size(a.status.activePricing) == 12"
   - celExpr: "'finops.stakater.com/restartedAt' in opencost.spec.template.metadata.annotations && opencost.spec.template.metadata.annotations['finops.stakater.com/restartedAt'].startsWith('2031-03-03T')"
   - celExpr: "!has(document.metadata.annotations) || !('finops.stakater.com/restart-pending' in document.metadata.annotations)"
 ---
@@ -31,6 +31,7 @@ data:
       "CPU": "0.025",
       "GPU": "0",
       "RAM": "0.0035",
+      "customPricesEnabled": "true",
       "description": "Pricebook from: tariff-a",
       "internetNetworkEgress": "0.10",
       "provider": "custom",

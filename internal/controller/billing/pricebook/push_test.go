@@ -18,6 +18,7 @@ const document = `{
   "CPU": "0.025",
   "GPU": "0",
   "RAM": "0.0035",
+  "customPricesEnabled": "true",
   "description": "Pricebook from: tariff-a",
   "internetNetworkEgress": "0",
   "provider": "custom",
@@ -51,7 +52,7 @@ func TestPush(t *testing.T) {
 	}
 	want := map[string]string{
 		"CPU": "0.025", "GPU": "0", "RAM": "0.0035", "description": "Pricebook from: tariff-a", "internetNetworkEgress": "0", "provider": "custom",
-		"regionNetworkEgress": "0", "spotCPU": "0", "spotRAM": "0", "storage": "0", "zoneNetworkEgress": "0",
+		"regionNetworkEgress": "0", "spotCPU": "0", "spotRAM": "0", "storage": "0", "zoneNetworkEgress": "0", "customPricesEnabled": "true",
 	}
 	if diff := cmp.Diff(want, book.Status.ActivePricing); diff != "" {
 		t.Errorf("activePricing: -want, +got:\n%s", diff)
@@ -91,6 +92,27 @@ func TestSameDocument(t *testing.T) {
 	cm.Data["default.json"] = strings.ReplaceAll(strings.ReplaceAll(document, "\n", ""), "  ", "")
 	if err := env.c.Update(t.Context(), cm); err != nil {
 		t.Fatal(err)
+	}
+	apitest.AssertNoWrites(t, r, book, env.writes)
+}
+
+// Earlier releases wrote no customPricesEnabled. An upgrade adds it, with one restart.
+func TestDocumentOfAnEarlierRelease(t *testing.T) {
+	env := newTestEnv(t)
+	r := env.manualReconciler(t)
+	env.createDeployment(t)
+	book := env.createBook(t, env.nsA, "tariff-a", nil)
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
+
+	cm := env.configMap(t)
+	cm.Data["default.json"] = strings.Replace(document, `"customPricesEnabled": "true",`, "", 1)
+	if err := env.c.Update(t.Context(), cm); err != nil {
+		t.Fatal(err)
+	}
+	env.advanceClock(time.Minute)
+	apitest.Converge(t, r, book, env.writes, env.hasStatus(book, winner))
+	if got := env.configMap(t).Data["default.json"]; got != document || cmp.Equal(rolledOut, env.podAnnotations(t)) {
+		t.Errorf("want the current document and a restart, got %s and %v", got, env.podAnnotations(t))
 	}
 	apitest.AssertNoWrites(t, r, book, env.writes)
 }

@@ -11,10 +11,15 @@ import (
 // Document returns OpenCost's custom pricing document for a PriceBook. Rates are
 // copied verbatim. Unset rates become "0", because OpenCost cannot represent
 // them. The description contains the PriceBook's name but not its namespace.
+//
+// Without customPricesEnabled, OpenCost prices a past hour from the node cost metrics that
+// it exported then, which can be stale and misprice GPU nodes. With it, OpenCost multiplies
+// these rates by each node's capacity, so GPU nodes need no gpuLabel.
 func Document(name string, r Rates) map[string]string {
 	rate := func(f Field) string { return cmp.Or(r[f], "0") }
 	return map[string]string{
 		"provider":              "custom",
+		"customPricesEnabled":   "true",
 		"description":           "Pricebook from: " + name,
 		"CPU":                   rate(FieldCPUHour),
 		"spotCPU":               rate(FieldSpotCPUHour),

@@ -113,7 +113,7 @@ func TestDocumentMatchesOpenCostSchema(t *testing.T) {
 			if _, ok := read[key]; !ok {
 				t.Errorf("key %q is not in OpenCost's default document", key)
 			}
-			if key == "provider" || key == "description" {
+			if key == "provider" || key == "description" || key == "customPricesEnabled" && value == read[key] {
 				continue
 			}
 			if n, err := strconv.ParseFloat(value, 64); err != nil || n < 0 || math.IsInf(n, 0) {
