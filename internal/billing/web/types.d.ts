@@ -77,6 +77,7 @@ interface Statement {
   namespace: string;
   namespaceUid: string | null;
   currency: string;
+  exactMicros: string;
   total: string;
   lines: StatementLine[];
 }

@@ -73,6 +73,19 @@ test('figures equal those of the plugin', async (t) => {
   assert.deepEqual(days.map((row) => row.slice(1).sort()), expected.map((row) => row.slice(1).sort()));
 });
 
+test('the overview of a closed month accounts for the total of its statements', async (t) => {
+  const page = await open(t, `${tenantsUI}#view=statements&period=2027-01`);
+  const cents = (/** @type {unknown} */ text) => Math.round(parseFloat(String(text).replaceAll(',', '')) * 100);
+  const billed = cents(total(await read(page)));
+  await show(page, 'view=overview&period=2027-01');
+  const notice = page.locator('.notice', { hasText: 'January 2027 is closed.' });
+  assert.match(await notice.innerText(), /Each is rounded separately/);
+  const [shown, ...differences] = (await notice.locator('data').allInnerTexts()).map(cents);
+  assert.deepEqual([shown, differences.reduce((a, b) => a + b, cents((await tiles(page)).Total))], [billed, billed]);
+  await show(page, 'view=overview');
+  assert.doesNotMatch(await page.innerText('main'), /is closed/);
+});
+
 test('budgets show the figures and states of the plugin', async (t) => {
   const page = await open(t, `${tenantsUI}#view=budgets`);
   /** @type {Bill} */

@@ -1,12 +1,12 @@
 // The month at a glance: totals, cost per day, and the largest costs.
 
-import { context, getDiff, getForecastBill, getGroups, isCurrentMonth } from '../api.js';
+import { context, getDiff, getForecastBill, getGroups, getStatements, isCurrentMonth } from '../api.js';
 import { stackedChart } from '../chart.js';
 import { h } from '../dom.js';
 import { figure, provisionalNote, shareOf, tile, tiles } from '../figures.js';
 import { defaultKey } from '../grouping.js';
 import { explanationLink, link, month, param, where } from '../location.js';
-import { currencies, micros, minus, percent } from '../money.js';
+import { currencies, micros, minus, parse, percent, rounded, sum } from '../money.js';
 import { count, keyName, valueName } from '../names.js';
 import { addMonths, periodName } from '../periods.js';
 import { table } from '../table.js';
@@ -41,6 +41,7 @@ export function overviewView() {
 /** @param {Bill} bill @param {string} period */
 async function totals(bill, period) {
   const earlier = addMonths(period, -1);
+  const closed = closedNotice(bill, period);
   // Retention may have dropped the earlier month.
   const diff = await getDiff({ period, compare: earlier, by: 'meter' }).catch((/** @type {Error} */ error) => error);
   const breakdown = link('groups');
@@ -55,10 +56,30 @@ async function totals(bill, period) {
           !isCurrentMonth(period) && tile('Change', figure(diff.delta, link('change'), { signed: true }), relative(diff.after, diff.before)),
         ],
       bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
+    await closed,
     bill.idlePending && notice('Shares of idle cost are not included. They are added when the month is closed.'),
     'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. Set one with close --assume-currency.'),
   ];
 }
+
+/** Says that a month is closed, and why its statements differ from its bill. @param {Bill} bill @param {string} period */
+async function closedNotice(bill, period) {
+  // The user may be allowed to read bills but not statements.
+  const list = isCurrentMonth(period) ? null : await getStatements({ period }).catch(() => null);
+  if (!list?.lastClosed || period > list.lastClosed) return false;
+  const billed = sum(list.statements.map((s) => ({ [s.currency]: String(parse(s.total)) })));
+  const exact = sum(list.statements.map((s) => ({ [s.currency]: s.exactMicros })));
+  const rounding = minus(billed, asShown(exact));
+  const moved = minus(asShown(exact), asShown(bill.total));
+  const signed = (/** @type {Sums} */ sums) => figure(sums, undefined, { signed: true });
+  return notice(`${periodName(period)} is closed.`,
+    currencies(billed).length > 0 && [' Its ', h('a', { href: link('statements') }, 'statements'), ' total ', figure(billed), '.'],
+    currencies(rounding).length > 0 && [' Each is rounded separately, which makes a difference of ', signed(rounding), '.'],
+    currencies(moved).length > 0 && [' Amounts billed in another month or currency, such as late charges, make a difference of ', signed(moved), '.']);
+}
+
+/** Rounds like a figure, so that the differences add up on the page. @param {Sums} sums */
+const asShown = (sums) => sum(currencies(sums).map((c) => ({ [c]: String(parse(rounded(micros(sums, c), c))) })));
 
 /** Compares with the previous month in words. @param {Sums} after @param {Sums} before */
 function relative(after, before) {
