@@ -129,7 +129,7 @@ func (c *checker) parked(context.Context) Check {
 }
 
 // stuckDeletions finds deleted Subscriptions that keep their finalizer for too long. It
-// normally stays until their last hour is charged and the minimum term has passed.
+// normally stays until their last hour is charged and minPeriods has passed.
 func (c *checker) stuckDeletions(ctx context.Context) Check {
 	all, err := c.subscriptions()
 	var (
@@ -165,7 +165,7 @@ func (c *checker) stuckDeletions(ctx context.Context) Check {
 	return newCheck(OK, "", "no deletion is overdue")
 }
 
-// minPeriodsPassed reports whether the Offering's minimum term allowed a removal at t.
+// minPeriodsPassed reports whether the Offering's minPeriods allowed a removal at t.
 func minPeriodsPassed(s *v1alpha1.Subscription, offerings []v1alpha1.Offering, t time.Time) bool {
 	i := slices.IndexFunc(offerings, func(o v1alpha1.Offering) bool {
 		return o.Namespace == s.Spec.OfferingRef.Namespace && o.Name == s.Spec.OfferingRef.Name

@@ -14,7 +14,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -49,14 +48,6 @@ func deactivated(d gate.Decision) event.Event {
 		return event.Normal(reasonDeactivated, "billing stopped: "+string(d.Reason))
 	}
 	return event.Normal(reasonDeactivated, fmt.Sprintf("billing stopped: %s: %s; deactivation is permanent, create a new subscription to resume billing", d.Reason, d.Message))
-}
-
-// deletionBlocked adds the earliest release hour to message, unless until is zero.
-func deletionBlocked(message string, until time.Time) event.Event {
-	if !until.IsZero() {
-		message += "; minPeriods blocks the release until a charge run for the hour " + until.Format(time.RFC3339) + " or later"
-	}
-	return event.Normal(reasonDeletionBlocked, message)
 }
 
 func gateFailed(why, message string, active bool) event.Event {
@@ -110,7 +101,7 @@ func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1
 		e.record.Event(after, deactivated(d))
 	}
 	e.recordGateEvents(before, after, d)
-	e.recordDeletionEvents(ctx, before, after, fallback)
+	e.recordDeletionEvents(before, after, fallback)
 
 	if d.Replaced && e.deduper.first(after.UID, reasonOfferingReplaced, 0) {
 		e.record.Event(after, offeringReplaced(key(after.Spec.OfferingRef)))
@@ -156,21 +147,17 @@ func (e *external) recordGateEvents(before, after *v1alpha1.Subscription, d gate
 	}
 }
 
-func (e *external) recordDeletionEvents(ctx context.Context, before, after *v1alpha1.Subscription, fallback *gate.FallbackRelease) {
+func (e *external) recordDeletionEvents(before, after *v1alpha1.Subscription, fallback *gate.FallbackRelease) {
 	current := meta.FindStatusCondition(after.Status.Conditions, v1alpha1.TypeDeleting)
 	if current == nil {
 		return
 	}
 	previous := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeDeleting)
 	if previous == nil {
-		until, ok := minPeriodsEnd(ctx, e.cached, after)
-		if ok && !hour.Of(e.clock.Now()).Before(until) {
-			until = time.Time{}
-		}
-		e.record.Event(after, deletionBlocked(current.Message, until))
+		e.record.Event(after, event.Normal(reasonDeletionBlocked, current.Message))
 	}
-	collectorMissing := strings.HasSuffix(current.Message, gate.NoCollector)
-	if collectorMissing && (previous == nil || !strings.HasSuffix(previous.Message, gate.NoCollector)) {
+	collectorMissing := strings.Contains(current.Message, gate.NoCollector)
+	if collectorMissing && (previous == nil || !strings.Contains(previous.Message, gate.NoCollector)) {
 		var from time.Time
 		if fallback != nil {
 			from = fallback.NotBefore

@@ -215,8 +215,8 @@ func TestForeignFinalizer(t *testing.T) {
 	}
 }
 
-// The DeletionBlocked event names the earliest release hour, unless minPeriods has
-// already passed.
+// The Deleting condition and its event name the earliest release hour, unless minPeriods
+// has already passed.
 func TestDeletionBlockedEventNamesMinPeriods(t *testing.T) {
 	r := start(t)
 	least := int32(3)
@@ -244,6 +244,12 @@ func TestDeletionBlockedEventNamesMinPeriods(t *testing.T) {
 		}
 		if diff := cmp.Diff(deleted.want, r.awaitEvent(deleted.s, "DeletionBlocked")); diff != "" {
 			t.Errorf("%s: -want +got:\n%s", deleted.s.Name, diff)
+		}
+		if err := r.Get(t.Context(), client.ObjectKeyFromObject(deleted.s), deleted.s); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(deleted.want, deleted.s.GetCondition(v1alpha1.TypeDeleting).Message); diff != "" {
+			t.Errorf("%s, condition: -want +got:\n%s", deleted.s.Name, diff)
 		}
 	}
 }

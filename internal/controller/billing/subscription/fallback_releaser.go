@@ -159,7 +159,7 @@ func (r *fallbackReleaser) schedule(ctx context.Context, s *v1alpha1.Subscriptio
 	}
 
 	// An attempt cannot succeed before the hour of the deactivation and the Offering's
-	// minimum term (minPeriods) have passed. Late usage data may delay it further.
+	// minPeriods have passed. Late usage data may delay it further.
 	ended := now
 	if at := s.Status.DeactivatedAt; at != nil {
 		ended = at.Time

@@ -33,6 +33,7 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	if in.Self.Deleting {
 		in.NoCollector = noCollector(ctx, from)
 		in.FallbackRelease = e.releaser.schedule(ctx, s, in.NoCollector)
+		in.MinPeriodsEnd, _ = minPeriodsEnd(ctx, from, s)
 		return in
 	}
 	if in.Self.DeactivatedAt != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // Reasons why a deleted Subscription is not released yet, that is, keeps its
-// finalizer. In order: the minimum term has not passed, its last charges can still
+// finalizer. In order: minPeriods has not passed, its last charges can still
 // change, charging fails, or no collector (a CostJob that computes charges) exists.
 // They are the values of the "gate" label of finops_subscriptions_waiting_release.
 const (

@@ -9,7 +9,7 @@ import (
 // MissingObjectGates are the checks that decide when a Subscription is fully
 // charged if its Kubernetes object is gone, for example after a forced deletion.
 // They produce the same charges as a normal deletion ([FinalizerGates]). Once those
-// are final they do not wait for the Offering's minimum term (minPeriods), which
+// are final they do not wait for the Offering's minPeriods, which
 // only delays the removal of the object.
 var MissingObjectGates = Chain{deactivated, minPeriodsPassedOrFullyCharged, chargesFinalized, noFailure}
 

@@ -37,6 +37,8 @@ const NoCollector = "; no SubscriptionChargeCollection CostJob exists"
 const (
 	deletionBlockedMessage = "DeletionBlocked: waiting for a SubscriptionChargeCollection run to settle the charges"
 
+	heldUntil = "; minPeriods blocks the release until a charge run for the hour "
+
 	deletedMessage  = "the subscription was deleted"
 	replacedMessage = "offering was replaced; recorded terms apply"
 
@@ -170,6 +172,9 @@ func decideDeleted(in Input, now time.Time) Decision {
 	if in.NoCollector {
 		d.Waiting += NoCollector
 	}
+	if now.Before(in.MinPeriodsEnd) {
+		d.Waiting += heldUntil + in.MinPeriodsEnd.UTC().Format(time.RFC3339) + " or later"
+	}
 	if in.Self.DeactivatedAt == nil {
 		d.DeactivatedAt = in.Self.endAt(now)
 	}
@@ -207,4 +212,13 @@ func parentCycle(in Input, verdict Verdict) []ref.Key {
 		return nil
 	}
 	return in.ParentCycle
+}
+
+// ParseMinPeriodsEnd extracts [Input.MinPeriodsEnd] from a deletion message. It returns
+// the zero time if minPeriods did not block the release.
+func ParseMinPeriodsEnd(message string) time.Time {
+	_, after, _ := strings.Cut(message, heldUntil)
+	text, _, _ := strings.Cut(after, " ")
+	end, _ := time.Parse(time.RFC3339, text)
+	return end
 }

@@ -57,6 +57,10 @@ type Input struct {
 
 	// FallbackRelease is set if the controller will release the Subscription instead.
 	FallbackRelease *FallbackRelease
+
+	// MinPeriodsEnd is the first hour in which the Offering's minPeriods allows a deleted
+	// Subscription's release, or zero.
+	MinPeriodsEnd time.Time
 }
 
 // Rules are optional behaviours. All are disabled in the zero value.
