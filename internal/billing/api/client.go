@@ -11,8 +11,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
@@ -25,6 +27,9 @@ import (
 
 // A Client requests Reports through the Kubernetes API server.
 type Client struct {
+	// Warn, if set, receives the warnings of each response.
+	Warn func(warning string)
+
 	http       *http.Client
 	server     string
 	namespaces []string
@@ -102,6 +107,13 @@ func (c *Client) Export(ctx context.Context, q export.Request, w io.Writer) (int
 	})
 }
 
+// Check requests the bill of one hour, and returns why that fails.
+func (c *Client) Check(ctx context.Context, now time.Time) error {
+	start := now.Truncate(time.Hour)
+	q := report.Query{Period: bill.Period{From: start, To: start.Add(time.Hour)}, By: []bill.Key{bill.ByCluster}}
+	return c.get(ctx, Bills, billValues(q), func(io.Reader) error { return nil })
+}
+
 func billValues(q report.Query) url.Values {
 	keys := make([]string, len(q.By))
 	for i, key := range q.By {
@@ -136,6 +148,12 @@ func (c *Client) get(ctx context.Context, resource Resource, values url.Values, 
 		return status.billingError()
 	}
 	defer func() { _ = response.Body.Close() }()
+	warnings, _ := utilnet.ParseWarningHeaders(response.Header["Warning"]) // It skips malformed ones.
+	for _, warning := range warnings {
+		if c.Warn != nil {
+			c.Warn(warning.Text)
+		}
+	}
 	if err := read(response.Body); err != nil {
 		return fmt.Errorf("the report is incomplete: %w; if it exceeds the API's time limit, select less or use --database", err)
 	}

@@ -22,6 +22,7 @@ type Database struct {
 	Scope   report.Scope
 	Cluster func() (client.Client, error) // Only Impact needs it.
 	Now     time.Time
+	Warn    func(warning string) // May be nil. It is called before any output.
 }
 
 func read[T any](ctx context.Context, d Database, query func(*report.Snapshot) (T, error)) (result T, err error) {
@@ -32,14 +33,24 @@ func read[T any](ctx context.Context, d Database, query func(*report.Snapshot) (
 	return result, err
 }
 
+// readSums is read for the reports in which a wrong namespace would read as zero.
+func readSums[T any](ctx context.Context, d Database, query func(*report.Snapshot) (T, error)) (T, error) {
+	return read(ctx, d, func(s *report.Snapshot) (result T, _ error) {
+		if err := s.CheckNamespaces(ctx, d.Warn); err != nil {
+			return result, err
+		}
+		return query(s)
+	})
+}
+
 // Bill returns a bill as a tree.
 func (d Database) Bill(ctx context.Context, q report.Query) (report.Bill, error) {
-	return read(ctx, d, func(s *report.Snapshot) (report.Bill, error) { return s.Bill(ctx, q) })
+	return readSums(ctx, d, func(s *report.Snapshot) (report.Bill, error) { return s.Bill(ctx, q) })
 }
 
 // Groups returns a bill grouped by q.By.
 func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
-	b, err := read(ctx, d, func(s *report.Snapshot) (report.GroupedBill, error) { return s.GroupedBill(ctx, q) })
+	b, err := readSums(ctx, d, func(s *report.Snapshot) (report.GroupedBill, error) { return s.GroupedBill(ctx, q) })
 	if err != nil {
 		return Groups{}, err
 	}
@@ -48,7 +59,7 @@ func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
 
 // Diff compares two periods.
 func (d Database) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
-	return read(ctx, d, func(s *report.Snapshot) (bill.Diff, error) { return s.Diff(ctx, before, after, by) })
+	return readSums(ctx, d, func(s *report.Snapshot) (bill.Diff, error) { return s.Diff(ctx, before, after, by) })
 }
 
 // Explain shows how a Subscription's charges were computed.
@@ -58,7 +69,7 @@ func (d Database) Explain(ctx context.Context, q explain.Request) (explain.Repor
 
 // Statements lists the issued statements.
 func (d Database) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
-	return read(ctx, d, func(s *report.Snapshot) (list StatementList, err error) {
+	return readSums(ctx, d, func(s *report.Snapshot) (list StatementList, err error) {
 		last, err := statements.LastClosed(ctx, s)
 		if err != nil {
 			return list, err
@@ -84,5 +95,5 @@ func (d Database) Impact(ctx context.Context, subscriptions []string) (inspect.I
 
 // Export writes a month in the FOCUS format.
 func (d Database) Export(ctx context.Context, q export.Request, w io.Writer) (int, error) {
-	return read(ctx, d, func(s *report.Snapshot) (int, error) { return export.Write(ctx, s, q, w) })
+	return readSums(ctx, d, func(s *report.Snapshot) (int, error) { return export.Write(ctx, s, q, w) })
 }

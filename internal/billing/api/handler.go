@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -14,6 +15,9 @@ import (
 
 // statusTimeout is the time to send a Status after a request's deadline.
 const statusTimeout = 2 * time.Second
+
+// warningCode marks the Warning headers that Kubernetes clients show.
+const warningCode = 299
 
 // An AdmitFunc decides on a valid request. It returns the scope to read and a function to
 // call after the response, or an error, which the caller sees if it is from Errorf.
@@ -68,7 +72,11 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 	if err := p.err(); err != nil {
 		return err
 	}
-	db := Database{Scope: route.Scope(), Cluster: h.Cluster, Now: p.now}
+	db := Database{Scope: route.Scope(), Cluster: h.Cluster, Now: p.now, Warn: func(warning string) {
+		if header, err := utilnet.NewWarningHeader(warningCode, "-", warning); err == nil {
+			w.Header().Add("Warning", header)
+		}
+	}}
 	if h.Admit != nil {
 		var done func()
 		if db.Scope, done, err = h.Admit(r.Context(), route); err != nil {

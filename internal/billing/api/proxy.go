@@ -16,12 +16,15 @@ func (c *Client) Proxy() http.Handler {
 		}
 		response, status := c.send(r.Context(), r.URL.Path+"?"+r.URL.RawQuery)
 		if status != nil {
+			if status.ErrStatus.Code == http.StatusUnauthorized {
+				status.ErrStatus.Message += "; the kubeconfig's credentials may have expired: log in again, and restart kubectl finops ui"
+			}
 			WriteStatus(w, status)
 			return
 		}
 		defer func() { _ = response.Body.Close() }()
 		setHeaders(w)
-		for _, name := range []string{"Content-Type", "Content-Disposition"} {
+		for _, name := range []string{"Content-Type", "Content-Disposition", "Warning"} {
 			w.Header()[name] = response.Header[name]
 		}
 		if _, err := io.Copy(w, response.Body); err != nil {

@@ -132,3 +132,24 @@ func TestRestoredNamespaceIsOneAccount(t *testing.T) {
 		}
 	}
 }
+
+// A namespace that exists has an empty bill with a warning, which is the same whether or
+// not an earlier namespace of its name had Subscriptions.
+func TestNamespaceWithoutSubscriptions(t *testing.T) {
+	db := billingtest.New(t)
+	db.Subscription(billingtest.Subscription{Namespace: "reused", Name: "web"})
+	h := handlerOf(db.Store)
+	if w := call(t.Context(), h, http.MethodGet, "bills?namespace=fresh"); w.Code != http.StatusNotFound {
+		t.Errorf("a filter for an unknown namespace: got %d %s, want 404", w.Code, w.Body)
+	}
+	h.Admit = func(_ context.Context, r Route) (report.Scope, func(), error) {
+		return report.Scope{Namespaces: r.Namespaces, NamespaceUIDs: []string{"40000000-0000-4000-8000-000000000000"}}, func() {}, nil
+	}
+	for _, name := range []string{"reused", "fresh"} {
+		w := call(t.Context(), h, http.MethodGet, "namespaces/"+name+"/bills")
+		want := `299 - "nothing is billed to namespace ` + name + ": no Subscription was ever recorded there"
+		if got := w.Header().Get("Warning"); w.Code != http.StatusOK || !strings.HasPrefix(got, want) {
+			t.Errorf("%s: got %d with the warning %q, want 200 with %q", name, w.Code, got, want)
+		}
+	}
+}

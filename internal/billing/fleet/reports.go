@@ -19,8 +19,9 @@ import (
 // *bill.RefusalError if a charge might be counted twice.
 type Selection struct {
 	Hub   Hub
-	Names []string     // IDs or ID@SERVER names. Empty selects all clusters.
-	Scope report.Scope // Applies to each cluster.
+	Names []string             // IDs or ID@SERVER names. Empty selects all clusters.
+	Scope report.Scope         // Applies to each cluster.
+	Warn  func(warning string) // May be nil.
 }
 
 // A session reads the selected clusters in one transaction.
@@ -40,8 +41,29 @@ func (s Selection) read(ctx context.Context, read func(session) error) error {
 		if err != nil {
 			return err
 		}
-		return read(session{tx: tx, scope: s.Scope, clusters: chosen})
+		selected := session{tx: tx, scope: s.Scope, clusters: chosen}
+		if err := selected.checkNamespaces(ctx, s.Warn); err != nil {
+			return err
+		}
+		return read(selected)
 	})
+}
+
+// checkNamespaces accepts a namespace that any of the clusters has.
+func (s session) checkNamespaces(ctx context.Context, warn func(string)) error {
+	if s.scope.All() {
+		return nil
+	}
+	var recorded []string
+	err := s.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error {
+		names, err := snapshot.RecordedNamespaces(ctx)
+		recorded = append(recorded, names...)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return s.scope.Check(recorded, warn)
 }
 
 // each calls read with a snapshot of one cluster after the other. It continues after a

@@ -1,4 +1,4 @@
-package provider
+package verify
 
 import (
 	"context"
@@ -11,10 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-// verifyStatements compares the issued invoices (statements) with the stored charges. It
+// checkStatements compares the issued invoices (statements) with the stored charges. It
 // prints up to 100 differences and returns how many there are. It prints nothing for a
 // cluster without invoices.
-func verifyStatements(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
+func checkStatements(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
 	pool, err := postgres.NewPool(ctx, s.Database)
 	if err != nil {
 		return 0, err

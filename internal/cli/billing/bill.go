@@ -122,10 +122,7 @@ func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bil
 	if err != nil {
 		return bill.Period{}, fmt.Errorf("--to: %w", err)
 	}
-	if !from.From.Before(to.From) {
-		return bill.Period{}, bill.Invalidf("--from must be before --to, which is exclusive: January is --from 2027-01 --to 2027-02")
-	}
-	return bill.Period{From: from.From, To: to.From}, nil
+	return bill.Period{From: from.From, To: to.From}, checkBounds(from.From, to.From)
 }
 
 // billResult formats a bill as a tree. OWN is a Subscription's own amount, and SUBTREE

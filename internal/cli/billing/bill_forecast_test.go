@@ -83,7 +83,7 @@ func TestBillForecastThroughAPI(t *testing.T) {
 	t.Setenv("KUBECONFIG", os.DevNull)
 	db := forecastDB(t)
 	server := serveHandler(t, db.DSN, "--database")
-	for _, selection := range []string{"-A", "-n acme", "-n labs --by meter", "-n empty", "-n empty --by day", "-A --subscription acme/web"} {
+	for _, selection := range []string{"-A", "-n acme", "-n labs --by meter", "-n acme,empty", "-n labs,empty --by day", "-A --subscription acme/web"} {
 		for _, format := range []string{outputTable, outputJSON, outputCSV} {
 			args := append(strings.Fields(selection), "bill", "--forecast", "-o", format, "--server", server)
 			wantEqual(t, runPlugin(t, db.DSN, args...).wantCode(t, 0).stdout, runPlugin(t, "", args...).wantCode(t, 0).stdout)

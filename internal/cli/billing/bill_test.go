@@ -25,7 +25,6 @@ func TestBillOfReleasedDatabase(t *testing.T) {
 		"--period 2027-02-28T23":      {300000000, 0}, // A closing fee, written in advance.
 		"--from 2027-01 --to 2027-03 --subscription acme/acme-web": {1452620, 0},
 		"--period 2020-01": {},
-		"-n unknown":       {},
 	} {
 		text := run("bill -o json " + args)
 		got := decodeJSON[report.Summary](t, text)

@@ -18,7 +18,7 @@ import (
 
 // addBookingFlags adds the flags that adjust and rerate share.
 func (o *options) addBookingFlags(cmd *cobra.Command, b *statements.Booking) {
-	b.Warn = func(warning string) { o.warnf("%s", warning) }
+	b.Warn = o.warn
 	cmd.Flags().Var(lowercase(&b.ID), "id", "A unique `ID` of your choice, such as a ticket number, stored in lowercase; it makes retries safe")
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "The `TEXT` that explains it to the tenant")
 	cmd.Flags().BoolVar(&b.DryRun, "dry-run", false, "Print the adjustments without storing them")
@@ -46,6 +46,9 @@ func runBooking[Q interface{ Validate() error }](
 	}
 	store, err := o.store(ctx)
 	if err != nil {
+		return err
+	}
+	if err := o.checkNamespaces(ctx); err != nil {
 		return err
 	}
 	o.progress("Preparing the adjustments")

@@ -11,6 +11,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/inspect"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -111,6 +113,15 @@ These would lose their parent and still be billed:
 	}
 	wantText(t, ",b,db,ParentDeactivated,EUR,24.000000\r\n", run(db.DSN, "impact a/root -ocsv", 0))
 	wantText(t, ",a,new,MarkedForDeletion,,0.000000\r\n", run(db.DSN, "impact a/new -ocsv", 0))
+	wantText(t, ",a,new,MarkedForDeletion,", run(db.DSN, "impact new -n a -ocsv", 0))
 	run(db.DSN, "impact -n a b/db", exitFailed)
 	wantEqual(t, "b/db\n:4\n", runPlugin(t, "", "__complete", "tree", "--kubeconfig", kubeconfig, "-A", "b").stdout)
+}
+
+func TestTreeNamesMinPeriods(t *testing.T) {
+	end := billingtest.At("2027-04-01")
+	deleted := gate.Decide(gate.Input{Self: gate.Subscription{Deleting: true}, Now: testNow, MinPeriodsEnd: end, NoCollector: true})
+	n := inspect.Node{Reason: "WaitingForCollectionJob", Message: deleted.Waiting}
+	wantEqual(t, "minPeriods until 2027-04-01T00:00:00Z", treeReason(n, testNow))
+	wantEqual(t, "WaitingForCollectionJob", treeReason(n, end))
 }

@@ -17,6 +17,7 @@ func commands(o *options) []*cobra.Command {
 		newWhatIfCommand(o),
 
 		// Month end.
+		newVerifyCommand(o),
 		newAdjustCommand(o),
 		newRerateCommand(o),
 		newCloseCommand(o),

@@ -23,6 +23,7 @@ totals and the names of workloads in other namespaces.`,
   kubectl finops explain --database acme/acme-platform 2027-01-15T09 ` + string(meter.Example),
 		Args: cobra.RangeArgs(2, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			args[0] = o.qualify(args[0])
 			q, err := parseExplainArgs(args, o.now())
 			if err != nil {
 				return err
@@ -36,9 +37,7 @@ totals and the names of workloads in other namespaces.`,
 			if err != nil {
 				return err
 			}
-			if r.Holders > 1 {
-				o.warnf("%d Subscriptions have had this name, and this is the newest; pass a uid to select another", r.Holders)
-			}
+			o.warnOfReusedName(r.Holders)
 			if o.output == outputCSV { // The other formats include the notes.
 				for _, note := range explanationNotes(r) {
 					o.warnf("%s", note)

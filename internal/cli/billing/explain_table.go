@@ -105,7 +105,7 @@ func writeSteps(w io.Writer, c explain.Charge) {
 	switch {
 	case c.Steps.Reproduced:
 	case c.Final:
-		fmt.Fprintln(w, "The stored data gives a DIFFERENT amount; run provider-finops verify.")
+		fmt.Fprintln(w, "The stored data gives a DIFFERENT amount; run kubectl finops verify.")
 	default:
 		fmt.Fprintln(w, "The next charge run will update this amount.")
 	}

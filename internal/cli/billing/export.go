@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -37,6 +38,9 @@ The export holds what the month's statements hold or, while it is open, would ho
 			if q.Month, err = bill.ParseMonth(period, o.now()); err != nil {
 				return err
 			}
+			if q.Format, err = o.exportFormat(file, q.Format, cmd.Flags().Changed("format")); err != nil {
+				return err
+			}
 			if err := errors.Join(q.Validate(), o.checkExportFile(file, q.Format)); err != nil {
 				return err
 			}
@@ -45,7 +49,7 @@ The export holds what the month's statements hold or, while it is open, would ho
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&period, "period", "", "The `MONTH` to export, such as 2027-01 or last-month")
-	flags.StringVar((*string)(&q.Format), "format", string(export.CSV), "File `FORMAT`: csv or parquet")
+	flags.StringVar((*string)(&q.Format), "format", string(export.CSV), "File `FORMAT`: csv or parquet; the extension .parquet of --file selects it too")
 	flags.StringVar(&file, "file", stdoutPath, "Write to `PATH`, replacing it only once the export is complete; - is standard output")
 	flags.StringVar((*string)(&q.Granularity), "granularity", string(focus.Day), "Sum charges per `UNIT`: hour, day or month")
 	flags.StringVar((*string)(&q.Version), "focus-version", string(focus.V12), "FOCUS `VERSION`: 1.2, 1.3 or 1.4")
@@ -55,14 +59,31 @@ The export holds what the month's statements hold or, while it is open, would ho
 	return cmd
 }
 
+// otherFormats are the extensions of files that are neither CSV nor Parquet.
+var otherFormats = []string{"xlsx", "xls", "xlsm", "ods", "numbers", "json", "jsonl", "yaml", "yml", "xml", "html", "pdf", "tsv", "gz", "zip", "zst", "avro", "orc"}
+
+// exportFormat reconciles --format with the extension of --file.
+func (o *options) exportFormat(file string, format export.Format, given bool) (export.Format, error) {
+	extension := strings.ToLower(strings.TrimPrefix(filepath.Ext(file), "."))
+	named, other := export.Format(extension), slices.Contains(otherFormats, extension)
+	switch {
+	case named == format, !other && named != export.CSV && named != export.Parquet:
+		return format, nil
+	case given:
+		o.warnf("writing %s to %s, although its name suggests another format", format, file)
+		return format, nil
+	case other:
+		return "", bill.Invalidf("invalid --file %q: export writes CSV or Parquet, not %s; use a name such as costs.csv, which spreadsheets open, or add --format", file, extension)
+	}
+	return named, nil
+}
+
 func (o *options) checkExportFile(file string, format export.Format) error {
 	switch {
 	case file == "":
 		return bill.Invalidf(`invalid --file "": use a path, such as --file costs.csv`)
 	case format == export.Parquet && file == stdoutPath && isTerminal(o.Stdout):
 		return bill.Invalidf("--format parquet is binary: redirect the output or name a file, such as --file costs.parquet")
-	case format == export.CSV && strings.EqualFold(filepath.Ext(file), ".parquet"):
-		o.warnf("writing CSV to %s; for Parquet, use --format parquet", file)
 	}
 	return nil
 }

@@ -44,6 +44,8 @@ func TestExport(t *testing.T) {
 		"--granularity=week":           {exitUsage, "hour, day or month"},
 		"--focus-version=1.0":          {exitUsage, "1.2, 1.3 or 1.4"},
 		"--file=":                      {exitUsage, "--file costs.csv"},
+		"--file=" + dir + "/a.XLSX":    {exitUsage, "CSV or Parquet, not xlsx"},
+		"--namespace=a,b,c":            {exitRefused, "nothing is billed to namespace c"},
 		"--file=" + dir:                {exitFailed, "is a directory"},
 		"--file=" + dir + "/new/a.csv": {exitFailed, "new/a.csv: no such file or directory"},
 	} {
@@ -52,6 +54,10 @@ func TestExport(t *testing.T) {
 		}
 	}
 	wantEqual(t, map[string]string{"costs.csv": run(0).stdout}, directoryContents(t, dir))
+
+	run(0, "--file", filepath.Join(dir, "a.parquet"))
+	wantEqual(t, "PAR1", directoryContents(t, dir)["a.parquet"][:4])
+	wantText(t, "writing csv to", run(0, "--file", filepath.Join(dir, "a.parquet"), "--format", "csv").stderr)
 }
 
 func directoryContents(t *testing.T, dir string) map[string]string {

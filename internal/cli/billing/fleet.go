@@ -56,7 +56,7 @@ func (o *options) sumReports(ctx context.Context, subscriptions ...string) (sumR
 		return o.reports(ctx, subscriptions...)
 	}
 	hub, err := o.hub(ctx)
-	selection := fleet.Selection{Hub: hub, Names: o.fleet, Scope: o.scope()}
+	selection := fleet.Selection{Hub: hub, Names: o.fleet, Scope: o.scope(), Warn: o.warn}
 	if slices.Contains(o.fleet, allClusters) {
 		selection.Names = nil
 	}

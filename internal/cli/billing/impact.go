@@ -21,7 +21,7 @@ func newImpactCommand(o *options) *cobra.Command {
 		Use:     "impact SUBSCRIPTION...",
 		Short:   "Preview which Subscriptions a deletion would deactivate, and their closing fees",
 		Example: "  kubectl finops impact acme/acme-platform",
-		Args:    cobra.MatchAll(cobra.MinimumNArgs(1), subscriptionArgs),
+		Args:    cobra.MatchAll(cobra.MinimumNArgs(1), o.subscriptionArgs),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.progress("Reading Subscriptions")
 			reports, err := o.reports(cmd.Context(), args...)

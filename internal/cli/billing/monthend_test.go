@@ -131,6 +131,7 @@ func TestMonthEndOutput(t *testing.T) {
 	wantJSON(closeJanuary+"--issuer =1+1", `{"period":"2027-01","created":true,`+issued+`}`)
 	wantJSON(closeJanuary, `{"period":"2027-01","created":false,`+issued+`}`)
 	wantJSON("statements default-000001 -n acme", `{`+issued+`}`)
+	db.Subscription(billingtest.Subscription{Namespace: "other", Name: "web"})
 	wantJSON("statements --period last-month -n other", `{"statements":[]}`)
 	runPlugin(t, db.DSN, shellWords("statements default-000001 -n other")...).wantCode(t, exitFailed)
 	runPlugin(t, db.DSN, shellWords("adjust --id c2 --reason Undo --reverse c1 -n other")...).wantCode(t, exitFailed)
@@ -230,6 +231,13 @@ func TestMonthEndRejectsBadInput(t *testing.T) {
 		{creditJanuary + "--reason " + strings.Repeat("ä", 501), exitUsage, "1 to 500"},
 		{creditJanuary + "--dry-run --reason " + strings.Repeat("ä", 500), 0, ""},
 		{creditJanuary + "--subscription acme-web", exitUsage, "NAMESPACE/NAME"},
+		{creditJanuary + "--subscription acme-web -n acme,acme-labs", exitUsage, "NAMESPACE/NAME"},
+		{creditJanuary + "--subscription acme-web -n acme --dry-run", 0, ""},
+		{"explain acme-web 2027-01 -n acme", 0, ""},
+		{rerateJanuary + "-n acmee", exitFailed, "namespace acmee not found: no Subscription was ever recorded there"},
+		{"what-if --period 2027-01 -f prices.yaml -n acmee", exitFailed, "namespace acmee not found"},
+		{"bill -n acme,acmee", 0, "Warning: nothing is billed to namespace acmee: no Subscription"},
+		{"ui -n acmee", exitFailed, "namespace acmee not found"},
 		{creditJanuary + "--subscription acme/unknown", exitFailed, "not found"},
 		{creditJanuary + "--reverse c0", exitUsage, "--reverse ticket-4711"},
 		{"adjust --id c1 --reason Undo --reverse unknown", exitFailed, "not found"},

@@ -60,6 +60,9 @@ func (o *options) validate(cmd *cobra.Command) error {
 	}
 	slices.Sort(o.namespaces)
 	o.namespaces = slices.Compact(o.namespaces)
+	if flag := cmd.Flags().Lookup("subscription"); flag != nil && flag.Changed {
+		return flag.Value.Set(o.qualify(flag.Value.String()))
+	}
 	return nil
 }
 

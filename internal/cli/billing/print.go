@@ -85,10 +85,12 @@ func (o *options) printRefusal(refusal *bill.RefusalError) {
 	t.write(o.Stderr)
 }
 
-func (o *options) warnf(format string, args ...any) {
+func (o *options) warn(warning string) {
 	o.stopProgress()
-	fmt.Fprintln(o.Stderr, "Warning:", plugin.Printable(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(o.Stderr, "Warning:", plugin.Printable(warning))
 }
+
+func (o *options) warnf(format string, args ...any) { o.warn(fmt.Sprintf(format, args...)) }
 
 // A number is a formatted amount. Tables align it to the right, and CSV leaves it as it is.
 type number string

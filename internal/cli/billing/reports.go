@@ -19,7 +19,7 @@ import (
 func (o *options) reports(ctx context.Context, subscriptions ...string) (api.Reports, error) {
 	if o.database {
 		store, err := o.store(ctx)
-		return api.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now()}, err
+		return api.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now(), Warn: o.warn}, err
 	}
 	return o.apiClient(subscriptions...)
 }
@@ -44,7 +44,12 @@ func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
 		namespaces = append(namespaces, scope.Namespaces...)
 	}
 	slices.Sort(namespaces)
-	return api.NewClient(config, slices.Compact(namespaces))
+	remote, err := api.NewClient(config, slices.Compact(namespaces))
+	if err != nil {
+		return nil, err
+	}
+	remote.Warn = o.warn
+	return remote, nil
 }
 
 // apiHandler serves the GET requests under api.Prefix with the user's access:

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/api"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -46,8 +47,13 @@ func TestAPIOutputEqualsDatabaseOutput(t *testing.T) {
 
 	for command, code := range map[string]int{
 		"bill -A": 0,
-		"bill -n acme,acme-labs --period last-month":                                                   0,
-		"bill -n empty --by day":                                                                       0,
+		"bill -n acme,acme-labs --period last-month": 0,
+		"bill -n empty":                    exitFailed,
+		"bill -n empty --by day":           exitFailed,
+		"bill -n acme,empty --by day":      0,
+		"diff -n empty 2027-01 2027-02":    exitFailed,
+		"statements -n empty":              exitFailed,
+		"export -n empty --period 2027-01": exitFailed,
 		"bill -A --from 2027-01-31T09 --to 2027-03 --by label:team,day":                                0,
 		"bill -n acme --by subscription,meter --final-only":                                            0,
 		"bill -n acme --period 2027-01 --subscription acme/acme-web":                                   0,
@@ -88,4 +94,17 @@ func TestClusterWithoutTheBillingAPI(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
 	wantText(t, "or add --database", runPlugin(t, "", "bill", "--server", server.URL).wantCode(t, exitFailed).stderr)
+}
+
+func TestRejectedCredentials(t *testing.T) {
+	t.Setenv("KUBECONFIG", os.DevNull)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		api.WriteStatus(w, api.Errorf(http.StatusUnauthorized, "Unauthorized"))
+	}))
+	defer server.Close()
+	for _, command := range []string{"bill", "tree", "ui"} {
+		got := runPlugin(t, "", command, "--server", server.URL).wantCode(t, exitFailed)
+		wantText(t, "may have expired. Log in again", got.stderr)
+		wantEqual(t, "", got.stdout)
+	}
 }

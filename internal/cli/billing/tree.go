@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 )
 
 func newTreeCommand(o *options) *cobra.Command {
@@ -20,26 +22,16 @@ func newTreeCommand(o *options) *cobra.Command {
 		Short: "Show the existing Subscriptions with their state and the month's cost",
 		Example: `  kubectl finops tree -A
   kubectl finops tree acme/acme-platform -n acme,acme-labs`,
-		Args: cobra.MatchAll(cobra.MaximumNArgs(1), subscriptionArgs),
+		Args: cobra.MatchAll(cobra.MaximumNArgs(1), o.subscriptionArgs),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.progress("Listing Subscriptions")
 			nodes, err := o.readTree(cmd.Context(), cmp.Or(args...))
 			if err != nil {
 				return err
 			}
-			return o.print(treeResult(nodes))
+			return o.print(treeResult(nodes, o.now()))
 		},
 	}
-}
-
-// subscriptionArgs checks that every argument is a uid or NAMESPACE/NAME.
-func subscriptionArgs(_ *cobra.Command, args []string) error {
-	for _, arg := range args {
-		if _, err := bill.ParseReference(arg); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (o *options) readTree(ctx context.Context, root string) ([]inspect.Node, error) {
@@ -62,7 +54,16 @@ func (o *options) readTree(ctx context.Context, root string) ([]inspect.Node, er
 	return inspect.Tree(ctx, cluster, scope, restores, root)
 }
 
-func treeResult(nodes []inspect.Node) result {
+// treeReason names minPeriods while it delays a deletion, because the condition's reason
+// is the same for every deletion.
+func treeReason(n inspect.Node, now time.Time) string {
+	if end := gate.ParseMinPeriodsEnd(n.Message); now.Before(end) {
+		return "minPeriods until " + end.Format(time.RFC3339)
+	}
+	return cmp.Or(n.Reason, "-")
+}
+
+func treeResult(nodes []inspect.Node, now time.Time) result {
 	return result{
 		value: map[string]any{"items": nodes},
 		table: func(w io.Writer) {
@@ -77,7 +78,7 @@ func treeResult(nodes []inspect.Node) result {
 				if n.MixedCurrencies {
 					cost = "mixed"
 				}
-				t.row(prefixes[i]+n.Namespace+"/"+n.Name, n.Offering, n.State, cmp.Or(n.Reason, "-"), cmp.Or(n.Month, new("-")), cost, n.ProjectedFee)
+				t.row(prefixes[i]+n.Namespace+"/"+n.Name, n.Offering, n.State, treeReason(n, now), cmp.Or(n.Month, new("-")), cost, n.ProjectedFee)
 			}
 			t.write(w)
 		},

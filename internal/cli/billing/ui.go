@@ -43,6 +43,9 @@ func (o *options) serveUI(ctx context.Context, port int) error {
 	if err != nil {
 		return err
 	}
+	if err := o.checkAccess(ctx); err != nil {
+		return err
+	}
 	scope, err := o.objectScope("")
 	if err != nil {
 		return err
@@ -61,4 +64,18 @@ func (o *options) serveUI(ctx context.Context, port int) error {
 		return fmt.Errorf("cannot serve the page: %w", err)
 	}
 	return nil
+}
+
+// checkAccess returns the error that every report of the page would show.
+func (o *options) checkAccess(ctx context.Context) error {
+	o.progress("Connecting")
+	defer o.stopProgress()
+	if o.database {
+		return o.checkNamespaces(ctx)
+	}
+	remote, err := o.apiClient()
+	if err != nil {
+		return err
+	}
+	return remote.Check(ctx, o.now())
 }

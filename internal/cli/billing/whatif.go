@@ -57,6 +57,9 @@ the pricing of the Offerings with the same namespace and name.`,
 }
 
 func (o *options) whatIf(ctx context.Context, q whatif.Request) error {
+	if err := o.checkNamespaces(ctx); err != nil {
+		return err
+	}
 	o.progress("Repricing " + q.Period.String())
 	var repriced whatif.Result
 	err := o.read(ctx, func(s *report.Snapshot) (err error) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/yaml"
 )
 
@@ -30,6 +31,9 @@ func Printable(text string) string {
 func PrintError(w io.Writer, err error) {
 	for line := range strings.SplitSeq("error: "+strings.TrimSpace(err.Error()), "\n") {
 		fmt.Fprintln(w, Printable(strings.ReplaceAll(line, "\t", "  ")))
+	}
+	if apierrors.IsUnauthorized(err) {
+		fmt.Fprintln(w, "The cluster rejected the kubeconfig's credentials, which may have expired. Log in again, or select another --context.")
 	}
 }
 

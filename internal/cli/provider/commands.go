@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	verification "github.com/provider-finops/provider-finops/internal/billing/verify"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -69,37 +70,11 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 		return exitFailure(stderr, err)
 	}
 
-	result, err := audit.Verify(ctx, settings, q, stdout)
+	passed, err := verification.Run(ctx, settings, verification.Request{Request: q, Strict: *strict, Now: time.Now()}, stdout)
 	if err != nil {
 		return exitFailure(stderr, err)
 	}
-	inStatements, err := verifyStatements(ctx, settings, q, stdout)
-	if err != nil {
-		return exitFailure(stderr, err)
-	}
-	result.Differences += inStatements
-	// Without --to, the check ends at the last run, so that a backup also passes.
-	var now time.Time
-	if !q.To.IsZero() {
-		now = time.Now()
-	}
-	findings, err := audit.CheckCompleteness(ctx, settings, q, now)
-	if err == nil {
-		err = audit.WriteFindings(stdout, findings)
-	}
-	if err != nil {
-		return exitFailure(stderr, err)
-	}
-	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
-		fmt.Fprintf(stdout, "No final rows are selected. The cluster has final rows from %s to %s.\n", span.First.Format(time.RFC3339), span.End.Format(time.RFC3339))
-	}
-	fmt.Fprint(stdout, result.CurrencyNote())
-	_, err = fmt.Fprintf(stdout, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
-		result.Rows, result.Subscriptions, result.Amount, result.Differences)
-	if err != nil {
-		return exitFailure(stderr, err)
-	}
-	if result.Differences > 0 || *strict && len(findings) > 0 {
+	if !passed {
 		return 1
 	}
 	return 0

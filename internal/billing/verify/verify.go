@@ -1,0 +1,51 @@
+// Package verify runs the checks of the verify commands: final charges, statements and
+// completeness.
+package verify
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+)
+
+// A Request selects what to verify.
+type Request struct {
+	audit.Request
+
+	Strict bool // Incomplete billing fails too.
+	Now    time.Time
+}
+
+// Run prints each difference and finding, and then a summary line. It reports whether
+// the verification passed; an error means that it could not be finished.
+func Run(ctx context.Context, s audit.Settings, q Request, out io.Writer) (bool, error) {
+	result, err := audit.Verify(ctx, s, q.Request, out)
+	if err != nil {
+		return false, err
+	}
+	inStatements, err := checkStatements(ctx, s, q.Request, out)
+	if err != nil {
+		return false, err
+	}
+	result.Differences += inStatements
+	if q.To.IsZero() {
+		q.Now = time.Time{} // The check ends at the last run, so that a backup also passes.
+	}
+	findings, err := audit.CheckCompleteness(ctx, s, q.Request, q.Now)
+	if err == nil {
+		err = audit.WriteFindings(out, findings)
+	}
+	if err != nil {
+		return false, err
+	}
+	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
+		fmt.Fprintf(out, "No final rows are selected. The cluster has final rows from %s to %s.\n", span.First.Format(time.RFC3339), span.End.Format(time.RFC3339))
+	}
+	fmt.Fprint(out, result.CurrencyNote())
+	_, err = fmt.Fprintf(out, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
+		result.Rows, result.Subscriptions, result.Amount, result.Differences)
+	return result.Differences == 0 && (!q.Strict || len(findings) == 0), err
+}
