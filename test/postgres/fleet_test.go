@@ -121,6 +121,7 @@ func TestFleet(t *testing.T) {
 	t.Run("totals equal the parts", func(t *testing.T) {
 		wantText(t, "cluster,currency,total\neu-1,EUR,2.232000\neu-2,EUR,22.320000\nus-1,EUR,225.000000\nus-1,USD,5.000000\n", run(0, "bill --fleet --period 2027-01 -o csv"))
 		wantText(t, "namespace,currency,total\nacme,EUR,75.144000\n", run(0, "bill --fleet=us-1,eu-1 -n acme --by namespace --period 2027-01 -o csv"))
+		wantText(t, "namespace acmee not found", run(1, "bill --fleet -n acmee"))
 		wantText(t, "0.000006 EUR of the total is provisional", run(0, "bill --fleet"))
 		for _, command := range []string{
 			"bill --from 2027-01-30 --to 2027-03 --by cluster,day,meter,subscription -o csv", "bill --by cluster --final-only -o csv",

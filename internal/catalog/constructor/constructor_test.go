@@ -118,6 +118,13 @@ func TestRepositoryHintAndSkippedDigest(t *testing.T) {
 	}
 }
 
+func TestReadNamesTheCauseOfInvalidYAML(t *testing.T) {
+	_, _, err := Read("-", strings.NewReader("components:\n\t- name: example.com/app\n"))
+	if err == nil || !strings.Contains(err.Error(), "line 2 is indented with a tab") {
+		t.Errorf("got %v, want an error that names the tab", err)
+	}
+}
+
 func TestInvalidFiles(t *testing.T) {
 	dir := files(t)
 	resource := func(fields string) string { return app + "resources: [{name: doc, type: blob, " + fields + "}]" }
