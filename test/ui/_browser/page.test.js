@@ -80,8 +80,8 @@ test('the overview of a closed month accounts for the total of its statements', 
   await show(page, 'view=overview&period=2027-01');
   const notice = page.locator('.notice', { hasText: 'January 2027 is closed.' });
   assert.match(await notice.innerText(), /Each is rounded separately/);
-  const [shown, ...differences] = (await notice.locator('data').allInnerTexts()).map(cents);
-  assert.deepEqual([shown, differences.reduce((a, b) => a + b, cents((await tiles(page)).Total))], [billed, billed]);
+  const [shown, ...differences] = (await notice.locator('data', { hasText: 'EUR' }).allInnerTexts()).map(cents);
+  assert.deepEqual([shown, differences.reduce((a, b) => a + b, cents((await tiles(page)).TOTAL))], [billed, billed]);
   await show(page, 'view=overview');
   assert.doesNotMatch(await page.innerText('main'), /is closed/);
 });

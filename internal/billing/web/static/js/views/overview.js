@@ -66,7 +66,7 @@ async function totals(bill, period) {
 async function closedNotice(bill, period) {
   // The user may be allowed to read bills but not statements.
   const list = isCurrentMonth(period) ? null : await getStatements({ period }).catch(() => null);
-  if (!list?.lastClosed || period > list.lastClosed) return false;
+  if (!list?.lastClosed || period > list.lastClosed) return undefined;
   const billed = sum(list.statements.map((s) => ({ [s.currency]: String(parse(s.total)) })));
   const exact = sum(list.statements.map((s) => ({ [s.currency]: s.exactMicros })));
   const rounding = minus(billed, asShown(exact));
