@@ -1,7 +1,6 @@
 package subscription
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -93,7 +92,7 @@ func usageSourceIgnored(i int) event.Event {
 
 // recordTransitionEvents emits events for the status changes from before to after,
 // and one-time warnings. Call it after the status is stored.
-func (e *external) recordTransitionEvents(ctx context.Context, before, after *v1alpha1.Subscription, d gate.Decision, fallback *gate.FallbackRelease) {
+func (e *external) recordTransitionEvents(before, after *v1alpha1.Subscription, d gate.Decision, fallback *gate.FallbackRelease) {
 	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
 		e.record.Event(after, activated(string(d.Reason)))
 	}

@@ -125,7 +125,7 @@ func (e *external) persist(ctx context.Context, before, s *v1alpha1.Subscription
 	if err := e.advanceRestore(ctx, before, s, in, d); err != nil {
 		e.retry = err
 	}
-	e.recordTransitionEvents(ctx, before, s, d, in.FallbackRelease)
+	e.recordTransitionEvents(before, s, d, in.FallbackRelease)
 	e.warnOfClockSkew(s, d, in.Now)
 	e.recordTermsEvents(before, s, in)
 	e.checker.recordEvents(ctx, s, warnings)
