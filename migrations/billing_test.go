@@ -14,7 +14,7 @@ const november, december = "2026-11-01T00:00:00Z", "2026-12-01T00:00:00Z"
 // month (a close) issues statements, which are invoices, and records each
 // Subscription's last billed hour (its cut-off). Adjustments correct amounts, and a
 // re-rating derives adjustments from other prices.
-var billingTables = []string{"billing_periods", "billing_cutoffs", "statements", "statement_lines", "adjustments", "reratings", "idle_pools"}
+var billingTables = []string{"billing_periods", "billing_cutoffs", "statements", "statement_lines", "adjustments", "reratings", "rerated_quantities", "idle_pools"}
 
 // billingRows holds a valid row of each table, without its cluster_id.
 var billingRows = map[string]record{
@@ -31,6 +31,10 @@ var billingRows = map[string]record{
 	"adjustments": {
 		"id": "c2", "reverses": "c1", "kind": "credit", "period": november, "billing_period": december, "created_at": december,
 		"subscription_uid": uid, "subscription_version_id": 1, "amount_micros": 1, "currency": "EUR", "reason": "Outage",
+	},
+	"rerated_quantities": {
+		"rerating_id": "r1", "subscription_uid": uid, "subscription_version_id": 1, "offering_version_id": 1, "hour": november,
+		"meter": "cpuHour", "quantity": 1, "billed": -1, "unbilled": 1,
 	},
 	"reratings":               {"id": "r1", "period": november, "created_at": december, "reason": "Typo", "namespaces": []string{}, "prices": record{}},
 	"idle_hours":              {"hour": november, "updated_at": december, "meter": "cpuHour", "amount_micros": 1, "currency": "EUR"},
@@ -66,6 +70,8 @@ var billingViolations = map[string][]violation{
 	},
 	"amount_and_currency_go_together":   {{"", "idle_hours", record{"currency": nil}}},
 	"meter_has_capacity":                {{"", "idle_hours", record{"meter": "pvGbHour"}}},
+	"rate_not_negative":                 {{"", "idle_hours", record{"rate_micros": -1}}},
+	"quantity_names_its_rerating":       {{"", "rerated_quantities", record{"rerating_id": "r2"}}},
 	"pool_names_its_close":              {{"", "idle_pools", record{"period": december}}},
 	"issuer_is_named":                   {{"", "billing_periods", record{"issuer": ""}}},
 	"cutoff_names_its_close":            {{"", "billing_cutoffs", record{"period": december}}},
@@ -118,9 +124,9 @@ func TestBillingTablesAreImmutable(t *testing.T) {
 	for _, role := range []string{"origin", "replica"} {
 		for _, table := range billingTables {
 			for sql, want := range map[string]string{
-				"UPDATE " + table + " SET period = period": "billing_is_append_only",
-				"DELETE FROM " + table:                     "billing_is_append_only",
-				"TRUNCATE " + table + " CASCADE":           "billing_is_not_truncated",
+				"UPDATE " + table + " SET cluster_id = cluster_id": "billing_is_append_only",
+				"DELETE FROM " + table:                             "billing_is_append_only",
+				"TRUNCATE " + table + " CASCADE":                   "billing_is_not_truncated",
 			} {
 				if _, err := db.Exec(t.Context(), "SET LOCAL session_replication_role = "+role+"; "+sql); violatedConstraint(err) != want {
 					t.Errorf("%s as %s: got %v, want a violation of %s", sql, role, err, want)

@@ -152,6 +152,16 @@ func TestFleet(t *testing.T) {
 		}
 	})
 
+	// One of four core-hours pays a quarter of 8.00.
+	t.Run("an open month has its idle shares", func(t *testing.T) {
+		hour := billingtest.At("2027-03")
+		usDB.Charge(usDB.Subscription(billingtest.Subscription{Namespace: "sharing", Name: "web", Offering: "catalogue/shared", ShareIdle: true}),
+			billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 1e6})
+		usDB.Measured(hour, "cpuHour", "4")
+		usDB.Idle(hour, "cpuHour", 8e6, "EUR")
+		wantText(t, "us-1,EUR,3.000000\n", run(0, "bill --fleet --period 2027-03 -o csv"))
+	})
+
 	t.Run("nothing counts twice", func(t *testing.T) {
 		define("copy", us)
 		run(0, "fleet add copy")

@@ -32,9 +32,9 @@ func (p *printer) explanation(x Explanation, q ExplainRequest) {
 		p.sums(rows, q.Period)
 	}
 	for _, s := range x.IdleShares {
-		p.linef("Idle share of %s, billed in addition: %s = %s x %s / the larger of %s measured and %s billed, rounded down",
-			s.Meter, p.micros(s.Amount, s.Currency), p.micros(s.Pool.Idle, s.Currency),
-			decimal(s.Units), decimal(s.Pool.Measured), decimal(s.Pool.Billed))
+		p.linef("Idle share of %s, billed in addition: %s for %s; the cluster had %s idle, %s measured and %s billed",
+			s.Meter, p.micros(s.Amount, s.Currency), decimal(s.Units),
+			p.micros(s.Pool.Idle, s.Currency), decimal(s.Pool.Measured), decimal(s.Pool.Billed))
 	}
 }
 

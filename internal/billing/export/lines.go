@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -20,6 +22,7 @@ type line struct {
 	Position   int          `json:"line"`
 	Version    int64        `json:"version"`
 	Period     time.Time    `json:"period"`
+	Kind       string       `json:"kind"`
 	Meter      meter.Name   `json:"meter"`
 	Adjustment string       `json:"adjustment"`
 	Exact      money.Micros `json:"exact"`
@@ -28,9 +31,9 @@ type line struct {
 
 // A lineKey identifies a line among those of one Subscription.
 type lineKey struct {
-	month                time.Time
-	meter                meter.Name
-	currency, adjustment string
+	month                      time.Time
+	meter                      meter.Name
+	currency, kind, adjustment string
 }
 
 // matchLines assigns the entries to their statement lines and adds the lines'
@@ -42,7 +45,7 @@ func (r *resource) matchLines(s *selection, e *focus.Entries) error {
 	positions, differences := map[lineKey]int{}, map[lineKey]money.Micros{}
 	for _, l := range r.lines {
 		a := s.accounts[l.Serial]
-		key := lineKey{l.Period.UTC(), l.Meter, a.currency, l.Adjustment}
+		key := lineKey{l.Period.UTC(), l.Meter, a.currency, l.Kind, l.Adjustment}
 		positions[key] = l.Position
 		differences[key] -= l.Exact
 		if l.Rounded != l.Exact {
@@ -54,17 +57,17 @@ func (r *resource) matchLines(s *selection, e *focus.Entries) error {
 	}
 
 	// Usage that costs nothing has no line, and its account may have no statement.
-	assign := func(entry *focus.Entry, adjustmentID string) {
-		key := lineKey{bill.MonthOf(entry.Start).From, entry.Meter, entry.Currency, adjustmentID}
+	assign := func(entry *focus.Entry, kind, adjustmentID string) {
+		key := lineKey{bill.MonthOf(entry.Start).From, entry.Meter, entry.Currency, kind, adjustmentID}
 		entry.Statement = s.numbers[account{entry.Subscription.Namespace, entry.Subscription.NamespaceUID, entry.Currency}]
 		entry.Line = positions[key]
 		differences[key] += entry.Amount
 	}
 	for i := range e.Charges {
-		assign(&e.Charges[i].Entry, "")
+		assign(&e.Charges[i].Entry, string(statement.Charge), "")
 	}
 	for i := range e.Adjustments {
-		assign(&e.Adjustments[i].Entry, r.adjustments[i].ID)
+		assign(&e.Adjustments[i].Entry, r.adjustments[i].Kind, r.adjustments[i].ID)
 	}
 	for key, difference := range differences {
 		if difference != 0 {

@@ -112,7 +112,7 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 		names = append(names, c.Name)
 		return snapshot.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error {
 			e.Version.Cluster = c.Name
-			return errors.Join(b.Total.Add(e.Currency, e.Amount), b.Provisional.Add(e.Currency, provisional), b.Items.Add(e))
+			return errors.Join(b.Add(e, provisional), b.Items.Add(e))
 		})
 	})
 	b.Cluster = strings.Join(names, ",")

@@ -10,6 +10,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
+// TypePricingMounted is a condition that only the active PriceBook has, while OpenCost does
+// not read its prices. It is then False.
+const TypePricingMounted = "PricingMounted"
+
 // PriceBook converts a PriceBook object. It preserves the difference between nil rates
 // and an empty rates block.
 func PriceBook(b *v1alpha1.PriceBook) pricing.PriceBook {

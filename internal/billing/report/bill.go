@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -20,8 +21,20 @@ type Summary struct {
 	// Forecast is the expected total of the whole month. It is nil unless requested.
 	Forecast *bill.Sums `json:"forecast,omitempty"`
 
-	// IdlePending is true if closing the month will add shares of idle cost to the forecast.
+	// Estimated is the part of Total that closing the month would book: its idle shares.
+	Estimated bill.Sums `json:"estimated,omitempty"`
+
+	// IdlePending is true if closing the month will book shares of idle cost.
 	IdlePending bool `json:"idlePending,omitempty"`
+}
+
+// Add adds an entry to the totals, or returns money.ErrOverflow.
+func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
+	var err error
+	if e.Estimated {
+		s.IdlePending, err = true, s.Estimated.Add(e.Currency, e.Amount)
+	}
+	return errors.Join(err, s.Total.Add(e.Currency, e.Amount), s.Provisional.Add(e.Currency, provisional))
 }
 
 // A Bill lists the Subscriptions that have entries (charges or adjustments), with their
@@ -49,10 +62,18 @@ func (o ownSums) add(e bill.Entry) error {
 	return err
 }
 
+func (o ownSums) clone() ownSums {
+	copied := make(ownSums, len(o))
+	for uid, sums := range o {
+		copied[uid] = maps.Clone(sums)
+	}
+	return copied
+}
+
 // Bill returns the selected entries as a tree. Its errors are those of Entries.
 func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	actual, expected := ownSums{}, ownSums{}
-	summary, budgets, err := s.summarize(ctx, q, actual.add, expected.add)
+	summary, chargeables, err := s.summarize(ctx, q, actual.add, expected.add)
 	if err != nil {
 		return Bill{}, err
 	}
@@ -61,11 +82,20 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 		return Bill{}, err
 	}
 	b := Bill{Summary: summary}
-	if q.Forecast {
-		b.Items, err = bill.ItemsWithOutlook(tree, budgets, actual, expected)
-	} else {
+	if !q.Forecast {
 		b.Items, err = bill.Items(tree, actual)
+		return b, err
 	}
+	budgets, spent := map[string]bill.Budget{}, actual.clone()
+	for _, c := range chargeables {
+		if c.budget != nil {
+			budgets[c.Version.UID] = *c.budget
+		}
+		if err := c.accrue(q.Period, spent.add); err != nil {
+			return Bill{}, err
+		}
+	}
+	b.Items, err = bill.ItemsWithOutlook(tree, budgets, actual, spent, expected)
 	return b, err
 }
 
@@ -104,8 +134,8 @@ func Compare(before, after bill.Period, read func(bill.Period) (GroupedBill, err
 }
 
 // summarize passes the selected entries to add. With q.Forecast, it also passes the final
-// and the projected entries to addForecast, and returns the budgets by uid.
-func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func(bill.Entry) error) (Summary, map[string]bill.Budget, error) {
+// and the projected entries to addForecast, and returns the Subscriptions projected.
+func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func(bill.Entry) error) (Summary, []chargeable, error) {
 	summary := Summary{Cluster: s.ClusterID, From: q.Period.From, To: q.Period.To}
 	expect := func(bill.Entry) error { return nil }
 	if q.Forecast {
@@ -119,7 +149,7 @@ func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func
 		return Summary{}, nil, err
 	}
 	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
-		return errors.Join(summary.Total.Add(e.Currency, e.Amount), summary.Provisional.Add(e.Currency, provisional), add(e), expect(finalPart(e, provisional)))
+		return errors.Join(summary.Add(e, provisional), add(e), expect(finalPart(e, provisional)))
 	})
 	if err != nil || !q.Forecast {
 		return summary, nil, err
@@ -128,27 +158,13 @@ func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func
 	if err != nil {
 		return Summary{}, nil, err
 	}
-	summary.IdlePending = slices.ContainsFunc(chargeables, func(c chargeable) bool { return c.sharesIdle })
-	budgets, err := projectAll(chargeables, q, expect)
-	return summary, budgets, err
-}
-
-// projectAll passes the projected entries to visit, and returns the budgets by uid.
-func projectAll(chargeables []chargeable, q Query, visit func(bill.Entry) error) (map[string]bill.Budget, error) {
-	budgets := map[string]bill.Budget{}
 	for _, c := range chargeables {
-		entries, err := c.project(q.Period, slices.Contains(q.By, bill.ByDay))
-		for _, e := range entries {
-			err = errors.Join(err, visit(e))
-		}
-		if err != nil {
-			return nil, err
-		}
-		if c.budget != nil {
-			budgets[c.Version.UID] = *c.budget
+		summary.IdlePending = summary.IdlePending || c.sharesIdle
+		if err := c.project(q.Period, slices.Contains(q.By, bill.ByDay), expect); err != nil {
+			return Summary{}, nil, err
 		}
 	}
-	return budgets, nil
+	return summary, chargeables, nil
 }
 
 func finalPart(e bill.Entry, provisional bill.Micros) bill.Entry {

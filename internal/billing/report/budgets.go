@@ -43,10 +43,7 @@ func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets 
 	}
 	incomplete := map[string]bool{}
 	for _, c := range chargeables {
-		entries, err := c.project(month, false)
-		for _, e := range entries {
-			err = errors.Join(err, expected.add(e))
-		}
+		err := errors.Join(c.project(month, false, expected.add), c.accrue(month, actual.add))
 		incomplete[c.Version.UID] = err != nil // One Subscription must not keep all budgets from being checked.
 	}
 	statuses, err := bill.CheckBudgets(covered, budgets, actual, expected)

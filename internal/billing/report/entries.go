@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
+
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -14,7 +16,8 @@ import (
 )
 
 // A Query selects the entries of a bill: charges, which count in their hour, and
-// adjustments, which count in the first hour of the month that bills them.
+// adjustments, which count in the first hour of the month that bills them. So do the
+// estimates of what closing an open month would add, unless FinalOnly is set.
 type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
@@ -53,6 +56,8 @@ type entryReader struct {
 	query    Query
 	uids     []string // Nil selects all.
 	versions map[int64]*bill.Version
+
+	shares map[string]map[forecast.Source]bill.Micros // By uid: the idle shares of the open month.
 }
 
 type entryVisitor = func(e bill.Entry, provisional bill.Micros) error
@@ -75,6 +80,9 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 
 func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
 	if err := r.read(ctx, sqlFile("adjustments"), r.query.Period, r.uids, visit); err != nil {
+		return err
+	}
+	if err := r.readEstimates(ctx, visit); err != nil {
 		return err
 	}
 	if slices.Contains(r.query.By, bill.ByDay) {

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -37,13 +38,25 @@ type recordedBudget struct {
 	Currency     string `json:"currency"`
 }
 
-// project returns the expected entries of the hours that are not final.
-func (c chargeable) project(month bill.Period, byDay bool) ([]bill.Entry, error) {
+// project visits the expected entries of the hours that are not final.
+func (c chargeable) project(month bill.Period, byDay bool, visit func(bill.Entry) error) error {
 	entries, err := c.Project(month, byDay)
 	if err = cmp.Or(c.err, err); err != nil {
-		return nil, fmt.Errorf("cannot forecast Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
+		return fmt.Errorf("cannot forecast Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
 	}
-	return entries, nil
+	for _, e := range entries {
+		err = errors.Join(err, visit(e))
+	}
+	return err
+}
+
+// accrue visits the part of the month's fee that has accrued and is not charged yet.
+func (c chargeable) accrue(month bill.Period, visit func(bill.Entry) error) error {
+	accrued, err := c.Accrued(month)
+	if err != nil {
+		return fmt.Errorf("cannot compute the fee of Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
+	}
+	return visit(accrued)
 }
 
 // chargeables returns the selected Subscriptions that can still be charged, with their
@@ -52,18 +65,19 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 	type row struct {
 		tick.ActivePeriod
 
-		ID          int64
-		FinalEnd    time.Time
-		Fee         *recordedFee
-		FeeCurrency string
-		Budget      *recordedBudget
-		SharesIdle  bool
+		ID                   int64
+		FinalEnd, ChargedEnd time.Time
+		Fee                  *recordedFee
+		FeeCurrency          string
+		Budget               *recordedBudget
+		SharesIdle           bool
 	}
 	var all []chargeable
 	q := r.snapshot.Query("the terms of the Subscriptions", sqlFile("forecast_terms"), pgx.NamedArgs{"uids": r.uids})
 	err := postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
 		c := chargeable{sharesIdle: s.SharesIdle}
 		c.Version, c.Active, c.FinalEnd, c.FeeCurrency = r.versions[s.ID], s.ActivePeriod, s.FinalEnd, s.FeeCurrency
+		c.ChargedEnd, c.Idle = s.ChargedEnd, r.shares[c.Version.UID]
 		if s.Budget != nil {
 			c.budget = &bill.Budget{Amount: bill.Micros(s.Budget.AmountMicros), Currency: s.Budget.Currency}
 		}

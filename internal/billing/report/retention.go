@@ -16,6 +16,22 @@ func (s *Snapshot) RequireRetained(ctx context.Context, p bill.Period) error {
 	return s.requirePartitions(ctx, p, "subscription_charges", "charges")
 }
 
+// RequireBilled is RequireRetained for a month whose amounts are to be computed again. It
+// also refuses if only some of the charges that statements have billed are left.
+func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Period) error {
+	if err := s.RequireRetained(ctx, month); err != nil {
+		return err
+	}
+	lost, err := postgres.One[bool](ctx, s.Tx, s.Query("the billed charges", sqlFile("billed_exceeds_stored"), pgx.NamedArgs{"from": month.From, "to": month.To}))
+	if err != nil || !lost {
+		return err
+	}
+	return bill.Refuse(bill.Blocker{
+		Reason: bill.ReasonDataDropped, Subject: month.String(),
+		Message: "retention has dropped charges that statements billed for this month; book a correction with adjust instead",
+	})
+}
+
 // RequireAllocations is RequireRetained for the usage that charges are computed from.
 func (s *Snapshot) RequireAllocations(ctx context.Context, p bill.Period) error {
 	return s.requirePartitions(ctx, p, "provider_allocations", "allocations")

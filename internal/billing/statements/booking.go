@@ -20,6 +20,7 @@ import (
 const (
 	ReasonIDConflict       = "IdConflict"
 	ReasonAlreadyReversed  = "AlreadyReversed"
+	ReasonReratedSince     = "ReratedSince"
 	ReasonAmbiguousName    = "AmbiguousName"
 	ReasonCurrencyMismatch = "CurrencyMismatch"
 	ReasonBeforeActivation = "BeforeActivation"
@@ -65,6 +66,9 @@ func (b Booking) checkMonth(month bill.Period) error {
 type BookingResult struct {
 	Created     bool                   `json:"created"`
 	Adjustments []statement.Adjustment `json:"adjustments"`
+
+	// IdleChange is what a re-rating of an open month adds to the idle shares of its close.
+	IdleChange bill.Sums `json:"idleChange,omitempty"`
 }
 
 // An operation is one way to book adjustments.
@@ -143,7 +147,7 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 	}
 	slices.SortFunc(rows, func(x, y statement.Adjustment) int {
 		return cmp.Or(cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name), cmp.Compare(x.UID, y.UID),
-			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency))
+			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency), cmp.Compare(y.Kind, x.Kind))
 	})
 	return nil
 }

@@ -56,11 +56,20 @@ func sumHours(ctx context.Context, snap *report.Snapshot, within spans, onlySpli
 
 // sumLate returns the charges of earlier months that are on no invoice yet.
 func sumLate(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
-	late, err := readSpans(ctx, snap, sqlFile("late_hours"), pgx.NamedArgs{"before": month.From})
+	late, err := lateSpans(ctx, snap, month)
 	if err != nil {
 		return nil, err
 	}
 	return sumHours(ctx, snap, late, false)
+}
+
+func lateSpans(ctx context.Context, snap *report.Snapshot, month bill.Period) (spans, error) {
+	late, err := snap.LateHours(ctx, month.From)
+	all := make(spans, len(late))
+	for _, c := range late {
+		all[c.UID] = span{first: c.FirstHour, last: c.LastHour}
+	}
+	return all, err
 }
 
 // billable returns the final charges that precede their Subscription's first provisional
@@ -93,6 +102,6 @@ func LateHours(ctx context.Context, snap *report.Snapshot, month bill.Period) (H
 	if earlier, err := earlierOpenMonths(ctx, snap, history, month); err != nil || len(earlier) > 0 {
 		return Hours{}, err
 	}
-	late, err := readSpans(ctx, snap, sqlFile("late_hours"), pgx.NamedArgs{"before": month.From})
+	late, err := lateSpans(ctx, snap, month)
 	return late.columns(), err
 }

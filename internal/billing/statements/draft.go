@@ -5,6 +5,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -19,7 +21,7 @@ type draft struct {
 
 	statements         []statement.Statement
 	cutoffs            spans
-	idle               *idleSharing // Nil if no Subscription shares idle cost.
+	idle               idleSharing
 	blockers, warnings []bill.Blocker
 }
 
@@ -61,11 +63,16 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 		return err
 	}
 	d.cutoffs = spansOf(charges, isFinal)
-	shares, err := d.shareIdle(ctx, snap)
+	months, err := d.monthsToSettle(ctx, snap)
 	if err != nil {
 		return err
 	}
-	d.statements, err = statement.Build(d.entries(charges, append(adjustments, shares...), d.AssumeCurrency))
+	settled, err := settlement.Settle(recordedLines(charges, adjustments, d.AssumeCurrency), months...)
+	if err != nil {
+		return err
+	}
+	d.noteIdle(months, settled)
+	d.statements, err = statement.Build(d.entries(settled.Lines))
 	for i := range d.statements {
 		d.statements[i].Period, d.statements[i].Issuer = d.Month.String(), d.Issuer
 	}
@@ -77,6 +84,7 @@ func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int
 	c := postgres.Closing{
 		Month: d.Month.From, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
 		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,
+		IdleAwaited: d.idle.awaited, Settlements: d.idle.records,
 	}
 	for i := range d.statements {
 		s := &d.statements[i]
@@ -86,10 +94,10 @@ func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int
 	for uid, billed := range d.cutoffs {
 		c.Cutoffs = append(c.Cutoffs, postgres.Cutoff{UID: uid, NamespaceUID: string(d.namespaceUIDs[uid]), FirstHour: billed.first, LastHour: billed.last})
 	}
-	if d.idle != nil {
-		c.IdleHoursMissing = &d.idle.missingHours
+	if r := d.idle.report(); r != nil {
+		c.IdleHoursMissing = &r.MissingHours
 	}
-	if err := postgres.AddClosing(ctx, snap.Tx, snap.ClusterID, c); err != nil || d.idle == nil {
+	if err := postgres.AddClosing(ctx, snap.Tx, snap.ClusterID, c); err != nil {
 		return err
 	}
 	return d.idle.store(ctx, snap, d.Month, c.ClosedAt)

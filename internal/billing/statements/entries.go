@@ -1,12 +1,12 @@
 package statements
 
 import (
-	"cmp"
 	"context"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -30,28 +30,18 @@ func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error
 	return d, err
 }
 
-// entries converts charges and adjustments into the input for invoice lines. Charges
-// without a currency get assumedCurrency, or bill.UnknownCurrency.
-func (d directory) entries(charges []chargeSum, adjustments []statement.Adjustment, assumedCurrency string) []statement.Entry {
-	all := make([]statement.Entry, 0, len(charges)+len(adjustments))
-	add := func(versionID int64, key statement.LineKey, currency string, amount money.Micros) {
-		v := d.versions[versionID]
-		key.Name, key.UID = v.Name, v.UID
-		all = append(all, statement.Entry{
+// entries addresses the lines of a settlement to their accounts.
+func (d directory) entries(lines []settlement.Line) []statement.Entry {
+	all := make([]statement.Entry, len(lines))
+	for i, l := range lines {
+		v := d.versions[l.VersionID]
+		all[i] = statement.Entry{
 			Account: statement.Account{Namespace: v.Namespace, NamespaceUID: d.namespaceUIDs[v.UID]},
-			LineKey: key, Currency: currency, Offering: v.Offering, VersionID: versionID, Amount: amount,
-		})
-	}
-	for _, c := range charges {
-		key := statement.LineKey{Period: bill.MonthOf(c.First).String(), Kind: statement.Charge, Meter: statement.Optional(c.Meter)}
-		if c.Currency == bill.UnknownCurrency { // A PriceBook or Offering can name this code.
-			c.Currency = ""
+			LineKey: statement.LineKey{
+				Name: v.Name, UID: v.UID, Period: l.Period, Kind: l.Kind, Meter: statement.Optional(l.Meter), AdjustmentID: statement.Optional(l.AdjustmentID),
+			},
+			Currency: l.Currency, Offering: v.Offering, VersionID: l.VersionID, Amount: l.Amount,
 		}
-		add(c.VersionID, key, cmp.Or(c.Currency, assumedCurrency, bill.UnknownCurrency), c.Amount)
-	}
-	for _, a := range adjustments {
-		key := statement.LineKey{Period: a.Period, Kind: a.Kind, Meter: a.Meter, AdjustmentID: statement.Optional(a.ID)}
-		add(a.VersionID, key, a.Currency, money.Micros(a.Amount))
 	}
 	return all
 }

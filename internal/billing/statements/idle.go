@@ -3,7 +3,10 @@ package statements
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 
 	"github.com/jackc/pgx/v5"
 
@@ -17,7 +20,7 @@ import (
 )
 
 // ReasonIdleHoursMissing is a warning: Subscriptions share idle cost, but that of some
-// hours is not stored and counts as zero.
+// hours is unknown and counts as zero.
 const ReasonIdleHoursMissing = "IdleHoursMissing"
 
 // An IdleReport shows how a close divided the month's idle cost. It holds cluster totals,
@@ -27,7 +30,7 @@ type IdleReport struct {
 	Meters       []IdleCost `json:"meters"`
 }
 
-// An IdleCost is the idle cost of one meter in one currency.
+// An IdleCost is the idle cost of one meter in one currency, in the hours that are shared.
 type IdleCost struct {
 	Meter    string      `json:"meter"`
 	Currency string      `json:"currency"`
@@ -39,64 +42,92 @@ type IdleCost struct {
 
 // An idleSharing is what a close stores about idle cost.
 type idleSharing struct {
-	pools        []idle.Pool
-	shares       []statement.Adjustment
-	missingHours int
+	totals  settlement.IdleTotals // Of the month that is closed.
+	records []settlement.Record
+	awaited []time.Time
+	shares  []statement.Adjustment
 }
 
 func idleMonth(snap *report.Snapshot, month bill.Period) postgres.IdleMonth {
 	return postgres.IdleMonth{DB: snap.Tx, ClusterID: snap.ClusterID, Month: month}
 }
 
-// billedQuantities returns the month's quantities within the cut-offs. Without an Offering
-// that shares idle cost it returns none, and saves a pass over the charges.
-func billedQuantities(ctx context.Context, m postgres.IdleMonth, cutoffs spans) ([]idle.Quantity, error) {
-	sharing, err := m.SharingOfferings(ctx)
-	if err != nil || len(sharing) == 0 {
+// monthsToSettle returns the closed months that have changed and then the draft's month,
+// each through the cut-offs, which must be set. It returns none if no Offering shares idle cost.
+func (d *draft) monthsToSettle(ctx context.Context, snap *report.Snapshot) ([]settlement.Month, error) {
+	settler, err := snap.NewSettler(ctx, nil, d.versions)
+	if settler == nil {
 		return nil, err
 	}
-	last := make(map[string]time.Time, len(cutoffs))
-	for uid, s := range cutoffs {
-		last[uid] = s.last
-	}
-	return m.Quantities(ctx, sharing, last)
-}
-
-// shareIdle sets d.idle and returns its adjustments, if a Subscription shares idle cost in
-// the month. The cut-offs and the directory must be set.
-func (d *draft) shareIdle(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
-	m := idleMonth(snap, d.Month)
-	quantities, err := billedQuantities(ctx, m, d.cutoffs)
-	if err != nil || !idle.AnySharing(quantities) {
-		return nil, err
-	}
-	pools, missing, err := m.Pools(ctx, quantities)
+	months, dropped, err := settler.Changed(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if len(missing) > 0 {
-		d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonIdleHoursMissing, Subject: d.Month.String(), Message: fmt.Sprintf(
-			"The idle cost of %s is not stored and counts as 0. Check that the ResourceCostCollection CostJob sets collectIdle, and its events.",
-			collection.DescribeHours(missing))})
-	}
-	shares, err := idle.Shares(pools, quantities)
-	d.idle = &idleSharing{pools: pools, missingHours: len(missing)}
-	for _, s := range shares {
-		d.idle.shares = append(d.idle.shares, statement.Adjustment{
-			ID: idle.ID(d.Month), Kind: statement.Idle, UID: s.UID, VersionID: s.VersionID, Meter: statement.Optional(s.Meter),
-			Period: d.Month.String(), BillingPeriod: d.Month.String(), Currency: s.Currency, Amount: bill.Micros(s.Amount),
-			Reason: "Share of idle " + string(s.Meter) + " capacity",
+	for _, month := range dropped {
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: ReasonIdleHoursMissing, Subject: month.String(),
+			Message: "This closed month has changed, but retention has dropped its charges, so its idle shares stay as they are.",
 		})
 	}
-	return d.idle.shares, err
+	current, err := settler.Current(ctx, d.Month)
+	if err != nil {
+		return nil, err
+	}
+	through, err := settler.Cutoffs(ctx, d.Month)
+	for uid, billed := range d.cutoffs {
+		through[uid] = billed.last
+	}
+	months = append(months, current)
+	for i := range months {
+		months[i].Through = through
+	}
+	return months, err
+}
+
+// noteIdle sets d.idle from a settlement, and gives its new lines their adjustment id.
+func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
+	for i, totals := range settled.Idle {
+		if totals.Period == d.Month {
+			if d.idle.totals = totals; !totals.Shared() {
+				continue
+			}
+		}
+		d.idle.records = append(d.idle.records, months[i].Record)
+		for _, start := range totals.Missing {
+			if !slices.ContainsFunc(months[i].Hours, func(h idle.Hour) bool { return h.Start.Equal(start) }) {
+				d.idle.awaited = append(d.idle.awaited, start)
+			}
+		}
+		if len(totals.Missing) > 0 {
+			d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonIdleHoursMissing, Subject: totals.Period.String(), Message: fmt.Sprintf(
+				"The idle cost of %s is not stored, or not at a known rate, so it is not shared. Check that the CostJob sets collectIdle.",
+				collection.DescribeHours(totals.Missing))})
+		}
+	}
+	for i := range settled.Lines {
+		if l := &settled.Lines[i]; l.Unbooked() {
+			l.AdjustmentID = idle.ID(d.Month)
+			a := adjustmentOf(*l)
+			a.BillingPeriod, a.Reason = d.Month.String(), "Share of idle "+string(l.Meter)+" capacity"
+			d.idle.shares = append(d.idle.shares, a)
+		}
+	}
 }
 
 // store writes the pools and books the shares, after the row in billing_periods.
-func (s *idleSharing) store(ctx context.Context, snap *report.Snapshot, month bill.Period, now time.Time) error {
-	if err := idleMonth(snap, month).StorePools(ctx, s.pools); err != nil || len(s.shares) == 0 {
+func (s idleSharing) store(ctx context.Context, snap *report.Snapshot, month bill.Period, now time.Time) error {
+	if err := idleMonth(snap, month).StorePools(ctx, s.totals.Pools); err != nil || len(s.shares) == 0 {
 		return err
 	}
 	return postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, s.shares, now)
+}
+
+// report returns nil if no Subscription shares the month's idle cost.
+func (s idleSharing) report() *IdleReport {
+	if !s.totals.Shared() {
+		return nil
+	}
+	return newIdleReport(s.totals.Period, s.totals.Pools, len(s.totals.Missing), s.shares)
 }
 
 // storedIdleReport returns the report of a closed month, or nil if it has none.
@@ -107,27 +138,23 @@ func storedIdleReport(ctx context.Context, snap *report.Snapshot, month bill.Per
 	if err != nil || len(missing) == 0 {
 		return nil, err
 	}
-	s := &idleSharing{missingHours: missing[0]}
-	if s.pools, err = idleMonth(snap, month).StoredPools(ctx); err != nil {
+	pools, err := idleMonth(snap, month).StoredPools(ctx)
+	if err != nil {
 		return nil, err
 	}
-	s.shares, err = adjustmentsWithID(ctx, snap, idle.ID(month))
-	return s.report(), err
+	shares, err := adjustmentsWithID(ctx, snap, idle.ID(month))
+	return newIdleReport(month, pools, missing[0], shares), err
 }
 
-// report returns nil for a nil s.
-func (s *idleSharing) report() *IdleReport {
-	if s == nil {
-		return nil
-	}
-	r := &IdleReport{MissingHours: s.missingHours, Meters: make([]IdleCost, len(s.pools))}
-	for i, p := range s.pools {
+func newIdleReport(month bill.Period, pools []idle.Pool, missingHours int, shares []statement.Adjustment) *IdleReport {
+	r := &IdleReport{MissingHours: missingHours, Meters: make([]IdleCost, len(pools))}
+	for i, p := range pools {
 		c := IdleCost{
 			Meter: string(p.Meter), Currency: p.Currency, Idle: bill.Micros(p.Idle),
 			Measured: charge.FormatQuantity(p.Measured), Billed: charge.FormatQuantity(p.Billed),
 		}
-		for _, a := range s.shares {
-			if string(a.Meter) == c.Meter && a.Currency == c.Currency {
+		for _, a := range shares {
+			if string(a.Meter) == c.Meter && a.Currency == c.Currency && a.Period == month.String() {
 				c.Shared += a.Amount // At most Idle.
 			}
 		}

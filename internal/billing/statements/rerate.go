@@ -8,6 +8,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -23,6 +26,8 @@ type RerateRequest struct {
 	Booking
 
 	Month        bill.Period
+	Hours        bill.Period // Within Month. The zero value selects all of it.
+	Meters       []string    // Empty selects all that Prices name.
 	Prices       whatif.Prices
 	Subscription string       // The root of a subtree. Empty selects all.
 	MaxAmount    money.Micros // The largest magnitude of one adjustment.
@@ -34,14 +39,27 @@ func (q RerateRequest) Validate() error {
 	if q.Subscription != "" {
 		_, badReference = bill.ParseReference(q.Subscription)
 	}
-	return errors.Join(q.Booking.Validate(), q.checkMonth(q.Month), badReference)
+	errs := []error{q.Booking.Validate(), q.checkMonth(q.Month), badReference}
+	if h := q.Hours; h != (bill.Period{}) && (h.From.Before(q.Month.From) || h.To.After(q.Month.To) || !h.From.Before(h.To)) {
+		errs = append(errs, bill.Invalidf("--from and --to must select hours of %s, and --to is exclusive: such as --from %[1]s-10 --to %[1]s-20T12", q.Month))
+	}
+	for _, m := range q.Meters {
+		switch name := meter.Name(m); {
+		case !meter.Known(name):
+			errs = append(errs, bill.Invalidf("invalid --meter %q: use any of %v, such as --meter %s", m, meter.Sources(), meter.Example))
+		case !q.Prices.Names(name):
+			errs = append(errs, bill.Invalidf("invalid --meter %s: the file has neither a rate for it nor an Offering; add one, or leave out the meter", m))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // Rerate corrects a month's prices. Final charges are immutable, so it stores signed
 // adjustments instead: per Subscription, meter and currency, the amount at the new prices
 // minus the charges and what earlier Rerate calls added. For example, repricing a charge
-// of 10 to 8 and then to 9 stores -2 and then +1. It also stores the prices. Its errors
-// are those of Adjust.
+// of 10 to 8 and then to 9 stores -2 and then +1. It changes only the selected meters and
+// hours for which the prices have a value. For a closed month it also books the change of
+// the idle shares. Its errors are those of Adjust and whatif.Correct.
 func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
@@ -51,7 +69,13 @@ func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingR
 		return BookingResult{}, fmt.Errorf("cannot encode the prices: %w", err)
 	}
 	r := &rerating{RerateRequest: q, pricesJSON: string(prices), namespaces: append([]string{}, q.Scope.Namespaces...)}
-	return q.book(ctx, store, r)
+	if r.Hours == (bill.Period{}) {
+		r.Hours = q.Month
+	}
+	r.Meters = slices.Compact(slices.Sorted(slices.Values(q.Meters)))
+	result, err := q.book(ctx, store, r)
+	result.IdleChange = r.idleChange
+	return result, err
 }
 
 // A rerating is the operation of one Rerate call.
@@ -60,14 +84,15 @@ type rerating struct {
 
 	pricesJSON string
 	namespaces []string // Never nil, which would be stored as NULL.
+	idleChange bill.Sums
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
 func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []statement.Adjustment) (bool, error) {
-	roots, err := query[string](ctx, snap, "the re-rating", `
-		SELECT coalesce(subscription_uid::text, '') FROM reratings
-		 WHERE cluster_id = @cluster_id AND id = @id AND period = @period AND namespaces = @selected AND prices = @prices::text::jsonb`,
-		pgx.NamedArgs{"id": r.ID, "period": r.Month.From, "selected": r.namespaces, "prices": r.pricesJSON})
+	roots, err := query[string](ctx, snap, "the re-rating", sqlFile("same_rerating"), pgx.NamedArgs{
+		"id": r.ID, "period": r.Month.From, "end": r.Month.To, "from": r.Hours.From, "to": r.Hours.To,
+		"selected": r.namespaces, "meters": r.Meters, "prices": r.pricesJSON,
+	})
 	if err != nil || len(roots) == 0 {
 		return false, err
 	}
@@ -84,78 +109,82 @@ func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []s
 			return nil, err
 		}
 	}
-	repriced, err := whatif.Compute(ctx, snap, whatif.Request{Period: r.Month, Prices: r.Prices, Subscription: r.Subscription, ChargesOnly: true})
+	correction := whatif.Correction{ID: r.ID, Month: r.Month, Hours: r.Hours, Prices: r.Prices, Subscription: r.Subscription}
+	for _, m := range r.Meters {
+		correction.Meters = append(correction.Meters, meter.Name(m))
+	}
+	corrected, err := whatif.Correct(ctx, snap, correction)
 	if err != nil {
 		return nil, err
 	}
-	r.warn(repriced.Warnings...)
-	uids, err := snap.UIDs(ctx, r.Subscription)
+	r.warn(corrected.Warnings...)
+	if err := r.warnIfIncomplete(ctx, snap); err != nil {
+		return nil, err
+	}
+	lines, err := r.differences(ctx, snap, corrected)
 	if err != nil {
 		return nil, err
 	}
-	selection := pgx.NamedArgs{"from": r.Month.From, "to": r.Month.To, "uids": uids}
-	if err := r.warnIfIncomplete(ctx, snap, selection); err != nil {
+	if lines, err = r.addIdle(ctx, snap, lines, corrected.Idle); err != nil {
 		return nil, err
 	}
-	earlier, err := readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @from AND "+selectedSQL, selection) // Includes reversals.
-	if err != nil {
-		return nil, err
-	}
-	if rows, err = r.differences(repriced.Items, earlier); err != nil {
-		return nil, err
+	for _, l := range lines {
+		rows = append(rows, adjustmentOf(l))
 	}
 	if err := r.check(rows); err != nil || len(rows) == 0 || r.DryRun {
 		return rows, err
 	}
-	request := postgres.Rerating{ID: r.ID, Reason: r.Reason, PricesJSON: r.pricesJSON, Month: r.Month.From, RootUID: root.UID, Namespaces: r.namespaces}
-	return rows, postgres.AddRerating(ctx, snap.Tx, snap.ClusterID, request, r.Now)
+	return rows, postgres.AddRerating(ctx, snap.Tx, snap.ClusterID, postgres.Rerating{
+		ID: r.ID, Reason: r.Reason, PricesJSON: r.pricesJSON, Month: r.Month.From, Hours: r.Hours, RootUID: root.UID, Namespaces: r.namespaces,
+		Meters: r.Meters, Covered: corrected.Covered, Quantities: corrected.Quantities,
+	}, r.Now)
 }
 
-const selectedSQL = "(@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))"
+// addIdle adds the change of the idle shares to the lines of a closed month. Those of an open
+// month are not booked yet, so the close will take the re-rating into account.
+func (r *rerating) addIdle(ctx context.Context, snap *report.Snapshot, lines, shares []settlement.Line) ([]settlement.Line, error) {
+	history, err := readClosings(ctx, snap)
+	switch {
+	case err != nil || history.closed(r.Month):
+		return append(lines, shares...), err
+	case len(lines) == 0 && len(shares) > 0:
+		r.warn(fmt.Sprintf("these prices change only idle shares, which are not booked yet; run this again when %s is closed", r.Month))
+		return nil, nil
+	}
+	for _, l := range shares {
+		err = errors.Join(err, r.idleChange.Add(l.Currency, bill.Micros(l.Amount)))
+	}
+	return lines, err
+}
 
-// warnIfIncomplete warns if more hours of the month will become final at the old prices.
-func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot, selection pgx.NamedArgs) error {
+// warnIfIncomplete warns if more of the selected hours will become final at the old prices.
+func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot) error {
+	uids, err := snap.UIDs(ctx, r.Subscription)
+	if err != nil {
+		return err
+	}
 	provisional, err := query[bool](ctx, snap, "the provisional charges", `
 		SELECT true FROM subscription_charges
-		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized AND `+selectedSQL+" LIMIT 1",
-		selection)
-	if len(provisional) > 0 || r.Now.Before(r.Month.To) {
-		r.warn(fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Month))
+		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized
+		   AND (@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids)) LIMIT 1`,
+		pgx.NamedArgs{"from": r.Hours.From, "to": r.Hours.To, "uids": uids})
+	if len(provisional) > 0 || r.Now.Before(r.Hours.To) {
+		r.warn(fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Hours))
 	}
 	return err
 }
 
-// differences returns what remains of the price changes after the earlier re-ratings.
-func (r *rerating) differences(changes []bill.DiffItem, earlier []statement.Adjustment) ([]statement.Adjustment, error) {
-	type key struct{ uid, meter string }
-	due, repriced := map[key]bill.Sums{}, map[key]bool{}
-	for _, item := range changes {
-		k := key{item.Keys[bill.BySubscription], item.Keys[bill.ByMeter]}
-		due[k], repriced[k] = item.Delta, len(item.Delta) > 0
+// differences returns what remains to be booked for the covered meters after the earlier
+// re-ratings and their reversals.
+func (r *rerating) differences(ctx context.Context, snap *report.Snapshot, corrected whatif.Corrected) ([]settlement.Line, error) {
+	earlier, err := readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @from", pgx.NamedArgs{"from": r.Month.From})
+	if err != nil {
+		return nil, err
 	}
-	for _, a := range earlier {
-		k := key{a.UID, string(a.Meter)}
-		sums := due[k]
-		if err := sums.Add(a.Currency, -a.Amount); err != nil {
-			return nil, err
-		}
-		due[k] = sums
-	}
-
-	var rows []statement.Adjustment
-	undoes := false
-	for k, sums := range due {
-		for currency, amount := range sums {
-			rows = append(rows, statement.Adjustment{
-				Kind: statement.Rerate, UID: k.uid, Meter: statement.Optional(k.meter), Period: r.Month.String(), Currency: currency, Amount: amount,
-			})
-			undoes = undoes || !repriced[k]
-		}
-	}
-	if undoes {
-		r.warn("this undoes an earlier re-rating of charges that the file does not change; to keep it, add its prices to the file")
-	}
-	return rows, nil
+	booked := slices.DeleteFunc(recordedLines(nil, earlier, ""), func(l settlement.Line) bool {
+		return !slices.Contains(corrected.Covered[l.UID].Meters, l.Meter)
+	})
+	return settlement.Difference(corrected.Differences, booked)
 }
 
 // check rejects amounts without a currency or above the limit.

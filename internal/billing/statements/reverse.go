@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 
 	"github.com/jackc/pgx/v5"
 
@@ -23,7 +26,7 @@ type ReverseRequest struct {
 
 // Validate returns a *bill.InputError for each invalid field.
 func (q ReverseRequest) Validate() error {
-	if idle.IsID(q.Reverses) {
+	if _, isIdle := idle.MonthOf(q.Reverses); isIdle {
 		return q.Booking.Validate()
 	}
 	return errors.Join(q.Booking.Validate(), statement.CheckID("--reverse", q.Reverses))
@@ -47,14 +50,22 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]s
 	if err != nil {
 		return nil, err
 	}
-	if len(rows) == 0 {
-		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, report.ErrNotFound)
-	}
 	for i, a := range rows {
 		if a.ID != q.Reverses {
 			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "Adjustment " + a.ID + " has already reversed it."})
 		}
 		rows[i] = statement.Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
+	}
+	if month, isIdle := idle.MonthOf(q.Reverses); isIdle {
+		if rows, err = q.waiveIdle(ctx, snap, month); err != nil {
+			return nil, err
+		}
+	}
+	if len(rows) == 0 {
+		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, report.ErrNotFound)
+	}
+	if err := q.requireLatestQuantities(ctx, snap, bill.MonthNamed(rows[0].Period)); err != nil {
+		return nil, err
 	}
 	// A price correction (re-rating) stores only the difference from earlier ones, so
 	// reversing an earlier one makes it wrong.
@@ -62,6 +73,42 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]s
 	for _, id := range later {
 		q.warn(fmt.Sprintf(
 			"re-rating %s was computed on top of %s, so the total will match neither; reverse it too, or run rerate with the intended prices", id, q.Reverses))
+	}
+	return rows, err
+}
+
+// requireLatestQuantities refuses to reverse a re-rating whose changed quantities a later one
+// has taken over, because idle cost would still be divided by them.
+func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
+	all, err := snap.Reratings(ctx, month)
+	i := slices.IndexFunc(all, func(r report.Rerating) bool { return r.ID == q.Reverses && r.HasQuantities })
+	if i < 0 {
+		return err
+	}
+	all[i].From = month.From // The later one may cover other hours.
+	for _, later := range slices.Backward(all[i+1:]) {
+		if later.From = month.From; later.HasQuantities && later.Overlaps(&all[i].Layer) {
+			return bill.Refuse(bill.Blocker{
+				Reason: ReasonReratedSince, Subject: q.Reverses,
+				Message: "Re-rating " + later.ID + " builds on the quantities that it changed. Reverse that one first.",
+			})
+		}
+	}
+	return nil
+}
+
+// waiveIdle negates all idle shares of a month, including what re-ratings and later closes
+// have added to them.
+func (q ReverseRequest) waiveIdle(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]statement.Adjustment, error) {
+	booked, err := readAdjustments(ctx, snap, "a.kind = 'idle' AND a.period = @from", pgx.NamedArgs{"from": month.From})
+	if err != nil {
+		return nil, err
+	}
+	lines, err := settlement.Difference(nil, recordedLines(nil, booked, ""))
+	rows := make([]statement.Adjustment, len(lines))
+	for i, l := range lines {
+		rows[i] = adjustmentOf(l)
+		rows[i].Reverses = statement.Optional(q.Reverses)
 	}
 	return rows, err
 }

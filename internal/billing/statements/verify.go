@@ -68,7 +68,7 @@ func (c closeCheck) reportf(format string, args ...any) {
 }
 
 func (c closeCheck) run(ctx context.Context, snap *report.Snapshot) error {
-	if c.FormatVersion != statement.FormatVersion {
+	if c.FormatVersion < statement.MonthlyIdleFormat || c.FormatVersion > statement.FormatVersion {
 		return fmt.Errorf("cannot verify the statements of %s: format version %d needs a newer release", c.month, c.FormatVersion)
 	}
 	stored, err := List(ctx, snap, Filter{Month: c.month})

@@ -12,12 +12,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// checkIdle recomputes the idle shares from the pools that the close stored and from the
-// charges within its cut-offs. dropped is the result of readCharges.
-func (c closeCheck) checkIdle(ctx context.Context, snap *report.Snapshot, cutoffs spans, adjustments []statement.Adjustment, dropped func(statement.LineKey) bool) error {
+// checkMonthlyIdle recomputes the idle shares of format 1 from the pools that the close
+// stored and from the charges within its cut-offs. dropped is the result of readCharges.
+func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *report.Snapshot, cutoffs spans, adjustments []statement.Adjustment, dropped func(statement.LineKey) bool) error {
 	m := idleMonth(snap, c.month)
 	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a statement.Adjustment) bool { return a.ID != idle.ID(c.month) })
-	quantities, err := billedQuantities(ctx, m, cutoffs)
+	quantities, err := monthlyQuantities(ctx, m)
 	if err != nil || len(quantities) == 0 && len(booked) == 0 {
 		return err
 	}
@@ -33,7 +33,7 @@ func (c closeCheck) checkIdle(ctx context.Context, snap *report.Snapshot, cutoff
 	if err := c.checkPools(ctx, m, pools, quantities, complete); err != nil {
 		return err
 	}
-	shares, err := idle.Shares(pools, quantities)
+	shares, err := idle.MonthlyShares(pools, quantities)
 	if err != nil {
 		c.reportf("cannot recompute the idle shares: %v", err)
 		return nil
@@ -57,6 +57,16 @@ func (c closeCheck) checkIdle(ctx context.Context, snap *report.Snapshot, cutoff
 	return nil
 }
 
+// monthlyQuantities returns none without an Offering that shares idle cost, and saves a pass
+// over the charges.
+func monthlyQuantities(ctx context.Context, m postgres.IdleMonth) ([]idle.Quantity, error) {
+	sharing, err := m.SharingOfferings(ctx)
+	if err != nil || len(sharing) == 0 {
+		return nil, err
+	}
+	return m.MonthlyQuantities(ctx, sharing)
+}
+
 // checkPools compares the stored pools with their sources. Idle cost and usage can be
 // collected after the close, so those may have grown. complete is true if all billed
 // charges are still stored.
@@ -64,7 +74,7 @@ func (c closeCheck) checkPools(ctx context.Context, m postgres.IdleMonth, stored
 	if len(stored) == 0 {
 		return nil
 	}
-	current, _, err := m.Pools(ctx, quantities)
+	current, err := m.MonthlyPools(ctx)
 	if err != nil {
 		return err
 	}
@@ -74,9 +84,9 @@ func (c closeCheck) checkPools(ctx context.Context, m postgres.IdleMonth, stored
 			c.reportf("idle cost of %s in %s: %d micros were divided, but less is recorded", p.Meter, p.Currency, p.Idle)
 		case p.Measured.Cmp(current[i].Measured) > 0:
 			c.reportf("idle cost of %s: divided by a measured usage of %s, but less is recorded", p.Meter, charge.FormatQuantity(p.Measured))
-		case complete && p.Billed.Cmp(current[i].Billed) != 0:
+		case complete && p.Billed.Cmp(idle.Billed(p.Meter, quantities)) != 0:
 			c.reportf("idle cost of %s: divided by a billed quantity of %s, but the charges have %s",
-				p.Meter, charge.FormatQuantity(p.Billed), charge.FormatQuantity(current[i].Billed))
+				p.Meter, charge.FormatQuantity(p.Billed), charge.FormatQuantity(idle.Billed(p.Meter, quantities)))
 		}
 	}
 	return nil

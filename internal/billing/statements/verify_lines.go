@@ -51,7 +51,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 			excess[id] = billed[id]
 		}
 	}
-	for _, e := range d.entries(charges, adjustments, c.AssumedCurrency) {
+	for _, e := range d.entries(recordedLines(charges, adjustments, c.AssumedCurrency)) {
 		excess[lineID{e.LineKey, e.Namespace, e.Currency}] -= e.Amount
 	}
 	first := len(c.result.Differences)
@@ -62,7 +62,11 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 		c.reportf("%s/%s (%s), %s %s of %s in %s: billed %d micros, recorded %d",
 			id.namespace, id.Name, id.UID, id.Kind, cmp.Or(id.AdjustmentID, id.Meter), id.Period, id.currency, billed[id], billed[id]-difference)
 	}
-	err = c.checkIdle(ctx, snap, cutoffs, adjustments, dropped)
+	if c.FormatVersion == statement.MonthlyIdleFormat {
+		err = c.checkMonthlyIdle(ctx, snap, cutoffs, adjustments, dropped)
+	} else {
+		err = c.checkSettlements(ctx, snap, d, adjustments)
+	}
 	slices.Sort(c.result.Differences[first:])
 	return err
 }

@@ -11,6 +11,7 @@ interface Summary {
   total: Sums;
   provisional: Sums;
   forecast?: Sums;
+  estimated?: Sums;
   idlePending?: boolean;
 }
 

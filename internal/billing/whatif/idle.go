@@ -6,133 +6,130 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
-// quantityChanges holds the proposed minus the original quantity of each meter that has
-// idle cost, at the precision of charge.DecimalQuantity.
-type quantityChanges map[meter.Name]*big.Int
-
-func (c *quantityChanges) add(name meter.Name, change *big.Int) {
-	if *c == nil {
-		*c = quantityChanges{}
-	}
-	(*c)[name] = new(big.Int).Add(cmp.Or((*c)[name], new(big.Int)), change)
-}
-
-// countQuantities records how the proposal changes the quantities of the selected hour.
+// countQuantities records the meters whose quantity in the selected hour the proposal changes.
 func (s *subscription) countQuantities(acc *charge.Accumulator) {
-	for at, tariffs := range s.offering.tariffs {
-		for _, tariff := range tariffs {
-			if !meter.Lookup(tariff.Name).Requestable {
-				continue
+	for _, m := range s.sources {
+		if !meter.Lookup(m).Requestable {
+			continue
+		}
+		quantity, bookID := [sides]*big.Int{{}, {}}, int64(0)
+		for at := range sides {
+			if tariff := s.offering.tariff(at, m); tariff != nil {
+				quantity[at], bookID = acc.Quantity(s.tally(at), tariff), s.tally(at).LastBook(tariff)
 			}
-			quantity := acc.Quantity(s.tally(side(at)), tariff)
-			if side(at) == original {
-				quantity.Neg(quantity)
+		}
+		if quantity[original].Cmp(quantity[proposed]) == 0 && s.unbilled[m] == nil {
+			continue
+		}
+		s.pending = append(s.pending, postgres.ReratedQuantity{
+			IdleCharge: postgres.IdleCharge{
+				VersionID: s.version.id, OfferingVersionID: s.offering.id, Start: s.hour, Meter: m, Quantity: quantity[proposed], BookID: bookID,
+			},
+			UID: s.uid, Billed: new(big.Int).Sub(quantity[proposed], quantity[original]),
+			Unbilled: charge.DecimalQuantity(cmp.Or(s.unbilled[m], new(big.Rat))),
+		})
+	}
+}
+
+// countUnbilled records how the proposal changes the part of an allocation that no
+// Subscription is charged for. It counts for the first owner that causes the change.
+func (r *repricer) countUnbilled(a *charge.Allocation, start time.Time, owners []*subscription) {
+	for i := range a.Readings {
+		reading := &a.Readings[i]
+		cause := slices.IndexFunc(owners, func(s *subscription) bool { return s.metered && s.offering.mayChangeUnbilled(reading, a.BookID) })
+		if cause < 0 {
+			continue
+		}
+		s, name := owners[cause], reading.Meter.Name
+		var unbilled [sides]*big.Rat
+		for at := range sides {
+			payers, books := make([]charge.Payer, len(owners)), r.books
+			for j, owner := range owners {
+				payers[j] = charge.Payer{Active: owner.active, Meters: owner.offering.terms[at].Meters}
+				if tariff := owner.offering.tariff(at, name); tariff != nil && tariff.Rated(a.BookID) {
+					books = tariff.Books
+				}
 			}
-			s.pendingChanges.add(tariff.Name, quantity)
+			if tariff := s.offering.tariff(at, name); tariff != nil {
+				books = tariff.Books
+			}
+			unbilled[at] = r.acc.Unbilled(a, start, name, payers, books)
+		}
+		if change := unbilled[proposed].Sub(unbilled[proposed], unbilled[original]); change.Sign() != 0 {
+			if s.unbilled == nil {
+				s.unbilled = map[meter.Name]*big.Rat{}
+			}
+			s.unbilled[name] = change.Add(change, cmp.Or(s.unbilled[name], new(big.Rat)))
 		}
 	}
 }
 
-// sharesIdle reports whether any Offering shares idle cost, now or as proposed.
-func (in *inputs) sharesIdle() bool {
-	for _, o := range in.offerings {
-		if o.terms[original].ShareIdle || o.terms[proposed].ShareIdle {
-			return true
-		}
+// mayChangeUnbilled is false for the readings that are charged at both prices, or at neither.
+func (o *offering) mayChangeUnbilled(r *charge.Reading, bookID int64) bool {
+	before, after := o.tariff(original, r.Meter.Name), o.tariff(proposed, r.Meter.Name)
+	if !r.Meter.Requestable || before == nil && after == nil {
+		return false
 	}
-	return false
+	if before == nil || after == nil || before.Rated(bookID) != after.Rated(bookID) {
+		return true
+	}
+	return before.Basis != after.Basis && r.HasRequest && (r.Requested.Int.Sign() == 0 || !after.Rated(bookID))
 }
 
-// shareIdle adds the idle shares to the result if it includes them, and returns warnings.
-func (r *repricer) shareIdle(ctx context.Context, p bill.Period) (warnings []string, err error) {
-	if !r.withIdle {
-		if r.sharesIdle() {
-			warnings = []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
-		}
-		return warnings, nil
+// settle returns the lines that a month owes without and with the proposal.
+func (r *repricer) settle(month settlement.Month) (lines [sides][]settlement.Line, warnings []string, err error) {
+	before, err := settlement.Settle(nil, month)
+	if err != nil {
+		return lines, nil, err
 	}
-	missing, err := r.addIdleShares(ctx, p)
-	if missing > 0 {
-		warnings = []string{fmt.Sprintf("the idle cost of %d hours is not stored and counts as 0; check that the CostJob sets collectIdle", missing)}
+	month.Layers, month.Changes[r.proposal.ID] = append(month.Layers, r.proposal), r.settler.Changes(r.quantities)
+	after, err := settlement.Settle(nil, month)
+	if err != nil {
+		return lines, nil, err
+	}
+	if missing := after.Idle[0].Missing; len(missing) > 0 {
+		warnings = []string{fmt.Sprintf("the idle cost of %s counts as 0, because it is not stored or had no rate; check that the CostJob sets collectIdle",
+			collection.DescribeHours(missing))}
+	}
+	return [sides][]settlement.Line{before.Lines, after.Lines}, warnings, nil
+}
+
+// addIdleShares adds the month's shares at the original and at the proposed prices.
+func (r *repricer) addIdleShares(ctx context.Context, period bill.Period) (warnings []string, err error) {
+	month, err := r.settler.Charged(ctx, period)
+	if err != nil {
+		return nil, err
+	}
+	lines, warnings, err := r.settle(month)
+	for at, to := range [sides]*bill.Grouping{r.before, r.after} {
+		for _, l := range lines[at] {
+			err = cmp.Or(err, to.Add(bill.Entry{
+				Version: r.versions[l.VersionID].properties, Meter: string(l.Meter), Time: period.From, Currency: l.Currency, Amount: bill.Micros(l.Amount),
+			}))
+		}
 	}
 	return warnings, err
 }
 
-// addIdleShares adds the shares that closing the month now would book, at the original and
-// at the proposed terms. The idle cost itself is OpenCost's and is not repriced. It returns
-// the number of hours that lack it.
-func (r *repricer) addIdleShares(ctx context.Context, month bill.Period) (missingHours int, err error) {
-	m := postgres.IdleMonth{DB: r.snapshot.Tx, ClusterID: r.snapshot.ClusterID, Month: month}
-	sharing, err := m.SharingOfferings(ctx)
+// idleDifference returns what the proposal adds to the month's idle shares as they stand.
+func (r *repricer) idleDifference(ctx context.Context, period bill.Period) (difference []settlement.Line, warnings []string, err error) {
+	month, err := r.settler.Current(ctx, period)
 	if err != nil {
-		return 0, err
+		return nil, nil, err
 	}
-	stored, err := m.Quantities(ctx, sharing, nil)
-	if err != nil {
-		return 0, err
+	lines, warnings, err := r.settle(month)
+	if err == nil {
+		difference, err = settlement.Difference(lines[proposed], lines[original])
 	}
-	pools, missing, err := m.Pools(ctx, stored)
-	if err != nil {
-		return 0, err
-	}
-	changed := r.proposedQuantities(stored)
-	if !idle.AnySharing(stored) && !idle.AnySharing(changed) {
-		return 0, nil
-	}
-	if err := r.addShares(r.before, month, pools, stored); err != nil {
-		return 0, err
-	}
-	for i, p := range pools {
-		pools[i].Billed = idle.Billed(p.Meter, changed)
-	}
-	return len(missing), r.addShares(r.after, month, pools, changed)
-}
-
-func (r *repricer) addShares(to *bill.Grouping, month bill.Period, pools []idle.Pool, quantities []idle.Quantity) error {
-	shares, err := idle.Shares(pools, quantities)
-	if err != nil {
-		return fmt.Errorf("cannot divide the idle cost: %w", err)
-	}
-	for _, s := range shares {
-		if v := r.versions[s.VersionID]; v != nil { // Otherwise it is not selected.
-			err = cmp.Or(err, to.Add(bill.Entry{Version: v.properties, Meter: string(s.Meter), Time: month.From, Currency: s.Currency, Amount: bill.Micros(s.Amount)}))
-		}
-	}
-	return err
-}
-
-// proposedQuantities applies the proposal to the quantities of the selected Subscriptions.
-func (r *repricer) proposedQuantities(stored []idle.Quantity) []idle.Quantity {
-	type key struct {
-		uid   string
-		meter meter.Name
-	}
-	all, index := slices.Clone(stored), make(map[key]int, len(stored))
-	for i, q := range all {
-		index[key{q.UID, q.Meter}] = i
-	}
-	scale := new(big.Int).Exp(big.NewInt(10), big.NewInt(charge.QuantityDigits), nil)
-	for _, s := range r.subscriptions {
-		for name, change := range s.changes {
-			i, charged := index[key{s.uid, name}]
-			if !charged {
-				i, all = len(all), append(all, idle.Quantity{UID: s.uid, VersionID: s.history[len(s.history)-1].Version.id, Meter: name, Units: new(big.Rat)})
-			}
-			all[i].Units = new(big.Rat).Add(all[i].Units, new(big.Rat).SetFrac(change, scale))
-		}
-	}
-	for i, q := range all {
-		if v := r.versions[q.VersionID]; v != nil && v.offering != nil {
-			all[i].Sharing = v.offering.terms[proposed].ShareIdle
-		}
-	}
-	return all
+	return difference, warnings, err
 }

@@ -8,6 +8,11 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	strictjson "sigs.k8s.io/json"
 
@@ -20,13 +25,37 @@ import (
 // Prices replace the stored ones. Their JSON form does not depend on the layout or
 // the metadata of the file they came from.
 type Prices struct {
-	// PriceBook replaces the rates of all usage, and usage without a rate is not charged.
-	// Nil keeps the stored rates.
+	// PriceBook replaces the rates of usage. Nil keeps the stored rates.
 	PriceBook *pricing.Prices `json:"priceBook"`
 	// Offerings replace the pricing of the Offerings with the same NAMESPACE/NAME.
 	Offerings map[string]v1alpha1.Pricing `json:"offerings"`
 
 	warnings []string
+}
+
+// Names reports whether the prices can set a fee or meter: by a rate, or by an Offering.
+func (p Prices) Names(source meter.Name) bool {
+	if len(p.Offerings) > 0 || p.PriceBook == nil {
+		return len(p.Offerings) > 0
+	}
+	_, rated := charge.RatesOf(p.PriceBook.Rates)[source]
+	return rated
+}
+
+// layer returns the prices as a layer that covers everything.
+func (p Prices) layer() (*rerating.Layer, error) {
+	l := &rerating.Layer{Offerings: map[string]rerating.Offering{}}
+	if p.PriceBook != nil {
+		l.Book = &charge.PriceBook{Currency: p.PriceBook.Currency, Rates: charge.RatesOf(p.PriceBook.Rates)}
+	}
+	for name, spec := range p.Offerings {
+		terms, err := objects.Terms(spec)
+		if err != nil {
+			return nil, err
+		}
+		l.Offerings[name] = rerating.Offering{Terms: terms, ShareIdle: spec.ShareIdle}
+	}
+	return l, nil
 }
 
 const exampleFile = `apiVersion: finops.stakater.com/v1alpha1

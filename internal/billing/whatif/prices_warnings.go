@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -48,17 +50,31 @@ func describe(object string, found []warning.Warning) (lines []string) {
 	return lines
 }
 
-// omissions warns about each fee and meter that was charged, and that the file's Offering
-// no longer has. Call it after the charges have been read.
+// omissions warns about each rate, fee and meter that was charged and that the file's
+// objects lack. Call it after the charges have been read.
 func (in *inputs) omissions() (found []string) {
+	p := in.proposal
 	for _, o := range in.offerings {
-		after := o.terms[proposed]
+		replacement, replaced := p.Offerings[o.name]
 		for source := range o.charged {
-			switch {
-			case source == meter.Subscription && after.Fee == nil:
-				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no subscriptionFee, so the fee becomes free", o.name))
-			case source != meter.Subscription && !slices.ContainsFunc(after.Meters, func(m charge.Meter) bool { return m.Name == source }):
-				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no meter %s, so that usage becomes free", o.name, source))
+			if p.Named != nil && !slices.Contains(p.Named, source) {
+				continue
+			}
+			field, what := "subscriptionFee", "the fee"
+			if source != meter.Subscription {
+				field, what = "meter "+string(source), "that usage"
+			}
+			switch omitted := replaced && !rerating.Charges(replacement.Terms, source); {
+			case omitted && (p.Complete || p.Named != nil):
+				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no %s, so %s becomes free", o.name, field, what))
+			case omitted:
+				found = append(found, fmt.Sprintf("the Offering %s has no %s, so %s stays as it is; to refund it, use --meter %s", o.name, field, what, source))
+			}
+			switch omitted := p.Book != nil && source != meter.Subscription && !rerating.RateOf(*p.Book, source).Known; {
+			case omitted && p.Complete:
+				found = append(found, fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", meter.Lookup(source).Rate))
+			case omitted:
+				found = append(found, fmt.Sprintf("the PriceBook has no rate %s, so that rate stays as it is", meter.Lookup(source).Rate))
 			}
 		}
 	}

@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 
 	"github.com/jackc/pgx/v5"
 
@@ -19,22 +22,111 @@ import (
 
 // A repricer recomputes stored charges at proposed prices, for one Compute call. As a
 // check, it also recomputes them at the original prices: they are "reproduced" if that
-// gives the stored amounts. Its memory does not grow with the length of the period.
+// gives the stored amounts. Its memory grows with the length of the period only by the
+// hourly quantities that change while idle cost is shared.
 type repricer struct {
 	*inputs
 
 	snapshot *report.Snapshot
 	usage    *usageMatcher
 	acc      charge.Accumulator
-	withIdle bool // The result includes idle shares.
+
+	settler          *report.Settler // Nil unless the result includes idle shares.
+	countsQuantities bool            // Any Subscription shares idle cost.
 
 	before, after *bill.Grouping
-	charged       map[meter.Name]bool // The repriced usage meters that have stored amounts.
+	quantities    []postgres.ReratedQuantity
+	kept          keptHours
 
-	// The count and the first of the Subscription hours that were not reproduced, for
-	// example because their usage data is gone. They keep their stored amounts.
-	keptHours int
-	firstKept string
+	// The hours that the proposal is for, and the PriceBooks that priced them.
+	selection bill.Period
+	booksUsed map[int64]bool
+
+	usageCharged bool            // Repriced usage has stored amounts.
+	owners       []*subscription // Of the allocation that is being read.
+}
+
+// keptHours holds the count and the first of the Subscription hours that were not
+// reproduced, for example because their usage data is gone, and of those among them that
+// have amounts that a re-rating must reprice. They keep their stored amounts.
+type keptHours struct {
+	count, charged      int
+	first, firstCharged string
+}
+
+func newRepricer(ctx context.Context, s *report.Snapshot, q Request, proposal *rerating.Layer) (*repricer, error) {
+	if len(q.By) == 0 {
+		q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
+	}
+	in, err := loadInputs(ctx, s, q, proposal)
+	if err != nil {
+		return nil, err
+	}
+	var sharing []string
+	for name, o := range proposal.Offerings {
+		if o.Terms.ShareIdle {
+			sharing = append(sharing, name)
+		}
+	}
+	r := &repricer{inputs: in, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), selection: q.Period, booksUsed: map[int64]bool{}}
+	// The quantities of the selected Subscriptions affect the shares of all others.
+	r.settler, err = s.NewSettler(ctx, in.uids, in.properties, sharing...)
+	if r.countsQuantities = r.settler != nil; err == nil && !r.countsQuantities && in.uids != nil {
+		r.countsQuantities, err = s.SharesIdle(ctx)
+	}
+	return r, err
+}
+
+// run reprices the sources of each Subscription in p under layers, oldest first.
+func (r *repricer) run(ctx context.Context, p bill.Period, layers []*rerating.Layer) (err error) {
+	cuts := append(slices.DeleteFunc(rerating.Boundaries(layers), func(t time.Time) bool { return !t.After(p.From) || !t.Before(p.To) }), p.To)
+	for _, s := range r.subscriptions { // Finds the meters to read.
+		s.stack = rerating.StackOf(layers, s.uid)
+		for _, from := range slices.Concat([]time.Time{p.From}, cuts[:len(cuts)-1]) {
+			s.enter(from)
+			for _, o := range r.offeringsOf(s) {
+				r.variant(o, s)
+			}
+		}
+	}
+	if r.countsQuantities {
+		for _, m := range meter.Requestable() { // Other owners of an allocation may charge by request.
+			if r.meters[m] {
+				r.requested[m] = true
+			}
+		}
+	}
+	if r.usage, err = newUsageMatcher(ctx, r.snapshot, p, r.inputs); err != nil {
+		return err
+	}
+	for from := p.From; from.Before(p.To); {
+		day := bill.Period{From: from, To: cuts[0]}
+		if _, midnight := charge.Day.Span(from); midnight.Before(day.To) {
+			day.To = midnight
+		} else {
+			cuts = cuts[1:]
+		}
+		if err := r.repriceDay(ctx, day); err != nil {
+			return err
+		}
+		from = day.To
+	}
+	if !r.usageCharged || r.usage.found {
+		return nil
+	}
+	return bill.Refuse(bill.Blocker{
+		Reason: bill.ReasonDataDropped, Subject: p.String(),
+		Message: fmt.Sprintf("usage was charged, but no allocation with the aggregation %q is stored; check OPENCOST_AGGREGATE and ALLOCATION_RETENTION_DAYS",
+			r.snapshot.Aggregation),
+	})
+}
+
+func (r *repricer) keptWarning() []string {
+	if r.kept.count == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("charges that the stored usage does not reproduce keep their amounts (Subscription-hours: %d, first %s); "+
+		"run verify for details", r.kept.count, r.kept.first)}
 }
 
 // repriceDay adds a day, or a part of one, to the result. Only Subscriptions whose daily
@@ -54,10 +146,9 @@ func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 			return err
 		}
 		for _, s := range kept {
-			r.keptHours, r.firstKept = r.keptHours+1, cmp.Or(r.firstKept, s.describe(start))
-			clear(s.pendingChanges)
-			for i := range s.lines {
-				s.lines[i].computed[proposed] = s.lines[i].stored
+			r.kept.count, r.kept.first = r.kept.count+1, cmp.Or(r.kept.first, s.describe(start))
+			if s.keepUnreproduced() && s.stack.Exact(start) {
+				r.kept.charged, r.kept.firstCharged = r.kept.charged+1, cmp.Or(r.kept.firstCharged, s.describe(start))
 			}
 			if err := r.addToResult(s, start); err != nil {
 				return err
@@ -71,8 +162,7 @@ func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 // returns the others. uids selects the same Subscriptions in SQL.
 func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subscription, uids []string) (differing []*subscription, err error) {
 	for _, s := range selected {
-		s.stored, s.lines = s.stored[:0], s.lines[:0]
-		clear(s.pendingChanges)
+		s.enter(p.From)
 	}
 	skipped, err := r.readCharges(ctx, sqlFile("charges"), p, uids)
 	if err == nil && skipped {
@@ -115,20 +205,19 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 	}
 	args := pgx.StrictNamedArgs{"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids}
 	err = postgres.Each(ctx, r.snapshot.Tx, postgres.NewQuery("", sql, args), func(c *row) error {
-		sum, hours := c.Row, storedRange{first: c.First, last: c.Last}
-		if hours.version, hours.offering = r.versions[c.SubscriptionVersionID], r.offerings[c.OfferingVersionID]; hours.version == nil || hours.offering == nil {
+		v, stored := r.versions[c.SubscriptionVersionID], r.offerings[c.OfferingVersionID]
+		if v == nil || stored == nil {
 			return errors.New("a charge run has just added a version; try again")
 		}
+		sum, hours := c.Row, storedRange{first: c.First, last: c.Last, version: v, offering: r.variant(stored, v.subscription)}
 		if sum.Currency == "" {
 			skipped = true
 			return nil
 		}
-		if sum.Amount > 0 && hours.offering.charged != nil {
-			hours.offering.charged[sum.Source] = true
+		if sum.Amount > 0 && r.selects(p.From) {
+			stored.charged[sum.Source] = true
 		}
-		if sum.Source != meter.Subscription && sum.Amount > 0 && hours.offering.repriceUsage {
-			r.charged[sum.Source] = true
-		}
+		r.usageCharged = r.usageCharged || sum.Source != meter.Subscription && sum.Amount > 0 && hours.offering.repriceUsage
 		sum.Source, sum.Currency = meter.Name(r.intern(string(sum.Source))), r.intern(sum.Currency)
 		sum.Details = *cmp.Or(c.Details, &charge.Details{})
 		return hours.version.subscription.addStored(hours, sum)
@@ -139,7 +228,7 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.Time, selected []*subscription) error {
 	end := start.Add(hour.Length)
 	for _, s := range selected {
-		s.selectHour(start, end)
+		s.selectHour(r.inputs, start, end)
 	}
 	if allocations != nil {
 		if err := r.tallyHour(allocations, start); err != nil {
@@ -155,7 +244,7 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 			}
 		}
-		if r.withIdle {
+		if r.countsQuantities && s.offering.repriceUsage {
 			s.countQuantities(&r.acc)
 		}
 	}
@@ -164,26 +253,42 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 
 // tallyHour adds the allocations of the next hour to the Subscriptions that select them.
 func (r *repricer) tallyHour(allocations *postgres.AllocationReader, start time.Time) error {
+	selected, noted := r.selects(start), int64(-1)
 	for a, err := range allocations.Next {
 		if err != nil {
 			return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
 		}
 		r.usage.found = true
+		r.owners = r.owners[:0]
 		for _, v := range r.usage.match(a) {
-			if s := v.subscription; s.metered && s.version == v {
-				for at := range s.offering.tallies {
-					r.acc.Add(&s.usage[at], &a.Allocation, s.active, start)
-				}
+			s := v.subscription
+			if s.version != v || s.offering == nil || !s.hour.Equal(start) {
+				continue
 			}
+			if r.owners = append(r.owners, s); !s.metered {
+				continue
+			}
+			for at := range s.offering.tallies {
+				r.acc.Add(&s.usage[at], &a.Allocation, s.active, start)
+			}
+			if selected && a.BookID != noted {
+				r.booksUsed[a.BookID], noted = true, a.BookID
+			}
+		}
+		if r.countsQuantities {
+			r.countUnbilled(&a.Allocation, start, r.owners)
 		}
 	}
 	return nil
 }
 
+// selects reports whether the proposal is for an hour.
+func (r *repricer) selects(start time.Time) bool {
+	return !start.Before(r.selection.From) && start.Before(r.selection.To)
+}
+
 func (r *repricer) addToResult(s *subscription, day time.Time) error {
-	for name, change := range s.pendingChanges {
-		s.changes.add(name, change)
-	}
+	r.quantities = append(r.quantities, s.pending...)
 	for _, l := range s.lines {
 		if l.stored == 0 && l.computed[proposed] == 0 {
 			continue

@@ -3,8 +3,12 @@ package whatif
 import (
 	"cmp"
 	"fmt"
+	"math/big"
 	"slices"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -23,14 +27,19 @@ type subscription struct {
 	finalEnd time.Time // The end of its last final hour.
 	complete bool      // It has ended and no charge is outstanding, so later hours are final too.
 
-	changes quantityChanges // Of the hours in the result. Counted only for idle shares.
+	stack   rerating.Stack // The re-ratings and the proposal.
+	sources []meter.Name   // Those to reprice.
 
-	// The day or hour that is being repriced.
-	stored         []storedRange
-	lines          []line
-	pendingChanges quantityChanges
+	// The day or hour that is being repriced. The same layers apply to all of it.
+	from    time.Time
+	key     string // Identifies the layers and the sources.
+	stored  []storedRange
+	lines   []line
+	pending []postgres.ReratedQuantity // Counted only for idle shares.
 
 	// The hour that is being repriced.
+	hour        time.Time
+	unbilled    map[meter.Name]*big.Rat // What the proposal adds to the unbilled usage.
 	version     *version
 	offering    *offering // Nil if the hour is not final.
 	feeCurrency string    // Of the most recent fee.
@@ -67,9 +76,40 @@ func (s *subscription) line(v *version, source meter.Name, currency string) *lin
 	return &s.lines[len(s.lines)-1]
 }
 
+// enter prepares for the hours from a time to the next boundary of a layer.
+func (s *subscription) enter(from time.Time) {
+	s.from, s.key = from, fmt.Sprint(s.sources, s.stack.Key(from))
+	s.stored, s.lines, s.pending = s.stored[:0], s.lines[:0], s.pending[:0]
+}
+
+// endedBy reports whether no charge is due from t on, unless it is a closing fee.
+func (s *subscription) endedBy(t time.Time) bool {
+	return s.complete && s.active.DeactivatedAt.Before(t)
+}
+
 // reproduced reports whether the original prices give the stored amounts.
 func (s *subscription) reproduced() bool {
 	return !slices.ContainsFunc(s.lines, func(l line) bool { return l.stored != l.computed[original] })
+}
+
+// keepUnreproduced resets the fee, the usage or both to the stored amounts if those are
+// not reproduced. It reports whether any of them is not zero.
+func (s *subscription) keepUnreproduced() (charged bool) {
+	differs := map[bool]bool{} // By whether it is the fee.
+	for _, l := range s.lines {
+		if l.stored != l.computed[original] {
+			differs[l.meter == meter.Subscription] = true
+		}
+	}
+	for i := range s.lines {
+		if l := &s.lines[i]; differs[l.meter == meter.Subscription] {
+			l.computed[proposed], charged = l.stored, charged || l.stored != 0
+		}
+	}
+	if differs[false] {
+		s.pending = s.pending[:0]
+	}
+	return charged
 }
 
 // addStored adds a sum of final charges. If the proposal does not change their price,
@@ -94,8 +134,9 @@ func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 // selectHour sets the versions that apply to an hour: those that its charges name,
 // or for a final hour without charges those that were current at its end. A version
 // without an Offering is skipped.
-func (s *subscription) selectHour(start, end time.Time) {
-	s.offering = nil
+func (s *subscription) selectHour(in *inputs, start, end time.Time) {
+	s.hour, s.offering = start, nil
+	clear(s.unbilled)
 	for i := range s.stored {
 		if r := &s.stored[i]; r.first <= start.Unix() && start.Unix() <= r.last {
 			s.version, s.offering, s.feeCurrency = r.version, r.offering, cmp.Or(r.feeCurrency, s.feeCurrency)
@@ -103,7 +144,7 @@ func (s *subscription) selectHour(start, end time.Time) {
 	}
 	if from := s.active.ActivatedAt; s.offering == nil && !from.IsZero() && from.Before(end) && (s.complete || start.Before(s.finalEnd)) {
 		for i := s.history.Index(end); i < len(s.history) && s.offering == nil; i++ {
-			s.version, s.offering = s.history[i].Version, s.history[i].Version.offering
+			s.version, s.offering = s.history[i].Version, in.variant(s.history[i].Version.offering, s)
 		}
 	}
 	s.metered = s.offering != nil && s.offering.repriceUsage && len(s.version.sources) > 0 &&

@@ -7,14 +7,12 @@ package whatif
 
 import (
 	"context"
-	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 )
 
 // A Request selects the charges to reprice.
@@ -23,7 +21,6 @@ type Request struct {
 	Prices       Prices
 	Subscription string     // The root of a subtree, as a uid or NAMESPACE/NAME. Empty for all.
 	By           []bill.Key // Defaults to subscription and meter.
-	ChargesOnly  bool       // Leaves out the idle shares of a month.
 }
 
 // A Result compares the final charges (before) with their amounts at the proposed
@@ -39,55 +36,37 @@ type Result struct {
 // *bill.InputError for an unknown Offering, and a *bill.RefusalError if the charges
 // or the allocations that it needs are no longer stored.
 func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error) {
-	if len(q.By) == 0 {
-		q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
-	}
 	if err := s.RequireRetained(ctx, q.Period); err != nil {
 		return Result{}, err
 	}
-	in, err := loadInputs(ctx, s, q)
+	proposal, err := q.Prices.layer()
 	if err != nil {
 		return Result{}, err
 	}
-	r := &repricer{inputs: in, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), charged: map[meter.Name]bool{}}
-	r.withIdle = in.sharesIdle() && q.Period.IsMonth() && !q.ChargesOnly
-	if r.usage, err = newUsageMatcher(ctx, s, q.Period, in); err != nil {
+	proposal.Complete = true
+	for name, o := range proposal.Offerings {
+		o.ShareIdle = new(o.Terms.ShareIdle)
+		proposal.Offerings[name] = o
+	}
+	r, err := newRepricer(ctx, s, q, proposal)
+	if err != nil {
 		return Result{}, err
 	}
-	for from := q.Period.From; from.Before(q.Period.To); {
-		day := bill.Period{From: from, To: q.Period.To}
-		if _, midnight := charge.Day.Span(from); midnight.Before(day.To) {
-			day.To = midnight
-		}
-		if err := r.repriceDay(ctx, day); err != nil {
+	for _, sub := range r.subscriptions {
+		sub.sources = meter.Sources()
+	}
+	var warnings []string
+	if r.settler != nil && !q.Period.IsMonth() {
+		r.settler, r.countsQuantities, warnings = nil, false, []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
+	}
+	if err := r.run(ctx, q.Period, []*rerating.Layer{proposal}); err != nil {
+		return Result{}, err
+	}
+	if r.settler != nil {
+		if warnings, err = r.addIdleShares(ctx, q.Period); err != nil {
 			return Result{}, err
 		}
-		from = day.To
-	}
-	if len(r.charged) > 0 && !r.usage.found {
-		return Result{}, bill.Refuse(bill.Blocker{
-			Reason: bill.ReasonDataDropped, Subject: q.Period.String(),
-			Message: fmt.Sprintf("usage was charged, but no allocation with the aggregation %q is stored; check OPENCOST_AGGREGATE and ALLOCATION_RETENTION_DAYS", s.Aggregation),
-		})
-	}
-	idleWarnings, err := r.shareIdle(ctx, q.Period)
-	if err != nil {
-		return Result{}, err
 	}
 	diff, err := bill.NewDiff(r.before, r.after)
-	return Result{Diff: diff, Warnings: append(r.warnings(q.Prices), idleWarnings...)}, err
-}
-
-func (r *repricer) warnings(p Prices) []string {
-	warnings := append(p.review(r.books[original]), r.omissions()...)
-	for _, m := range slices.Sorted(maps.Keys(r.charged)) {
-		if _, rated := r.books[proposed][0].Rates[m]; p.PriceBook != nil && !rated {
-			warnings = append(warnings, fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", meter.Lookup(m).Rate))
-		}
-	}
-	if r.keptHours > 0 {
-		warnings = append(warnings, fmt.Sprintf("charges that the stored usage does not reproduce keep their amounts (Subscription-hours: %d, first %s); "+
-			"run provider-finops verify for details", r.keptHours, r.firstKept))
-	}
-	return warnings
+	return Result{Diff: diff, Warnings: slices.Concat(q.Prices.review(r.books), r.omissions(), r.keptWarning(), warnings)}, err
 }

@@ -182,8 +182,8 @@ func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 		if len(s.Provisional) > 0 {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
 		}
-		if s.IdlePending {
-			fmt.Fprintln(w, "\nShares of idle cost are not included. They are added when the month is closed.")
+		if len(s.Estimated) > 0 {
+			fmt.Fprintf(w, "\n%s of the total is an estimate of idle shares. They are booked when the month is closed.\n", formatSums(s.Estimated))
 		}
 		if s.Total[bill.UnknownCurrency] != 0 {
 			fmt.Fprintln(w, "\nXXX marks fees that were charged without a currency. Set one with close --assume-currency.")

@@ -80,6 +80,9 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 		t.row(a.Namespace+"/"+a.Name, a.Kind, cmp.Or(a.Meter, "-"), a.Period, a.BillingPeriod, number(a.Amount.Decimal()+" "+a.Currency))
 	}
 	t.write(w)
+	if len(booked.IdleChange) > 0 {
+		fmt.Fprintf(w, "\nThe month's idle shares change by %s. They are booked when it is closed.\n", formatSums(booked.IdleChange))
+	}
 	switch first := booked.Adjustments[0]; {
 	case booked.Created:
 		fmt.Fprintf(w, "\nBooked %s.\n", first.ID)

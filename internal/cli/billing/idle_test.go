@@ -13,11 +13,11 @@ import (
 func TestIdleSharesInEveryReport(t *testing.T) {
 	db, hour := billingtest.New(t), billingtest.At("2027-01-10")
 	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web", ShareIdle: true}),
-		billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 1_000_000, Quantity: "30"})
+		billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 1_000_000, Quantity: "30"},
+		billingtest.Charge{Hour: billingtest.At("2027-01-11"), Meter: "gpuHour"})
 	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "b", Name: "web", Offering: "catalogue/other"}),
 		billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 2_000_000, Quantity: "61.5"})
-	db.Measured(hour, "cpuHour", "100")
-	db.Measured(billingtest.At("2027-01-11"), "cpuHour", "37")
+	db.Measured(hour, "cpuHour", "137")
 	db.Idle(hour, "cpuHour", 12_345_678, "EUR")
 
 	totals := []string{"12345678", "12.345678", "137", "91.5", "luster:", `"cluster": {`}
@@ -25,13 +25,15 @@ func TestIdleSharesInEveryReport(t *testing.T) {
 		command      string
 		want, absent []string
 	}{
-		{"bill --period 2027-01 -n a -o json", []string{`"EUR": "1000000"`}, nil},
-		{"bill --forecast -n a", []string{"Shares of idle cost are not included"}, totals},
-		{"bill --forecast -n b", nil, []string{"idle"}},
+		{"bill --period 2027-01 -n a -o json", []string{`"EUR": "3703433"`, `"estimated"`, `"EUR": "2703433"`, `"idlePending": true`}, totals},
+		{"bill --period 2027-01 -n a", []string{"3.70 EUR", "2.70 EUR of the total is an estimate of idle shares"}, totals},
+		{"bill --period 2027-01 -n a --final-only", []string{"1.00 EUR"}, []string{"idle"}},
+		{"bill --period 2027-01-10 -n a", []string{"1.00 EUR"}, []string{"idle"}},
+		{"bill --period 2027-01 -n b", nil, []string{"idle"}},
 		{"close --period 2027-01 --dry-run", []string{"3.70 EUR", "12.345678 EUR", "2.703433 EUR", "IdleHoursMissing", "hour 2027-01-11T00:00:00Z"}, nil},
 		{"close --period 2027-01 -o json", []string{`"missingHours": 1`, `"sharedMicros": "2703433"`, `"kind": "idle"`, `"created": true`}, nil},
 		{"close --period 2027-01", []string{"2.703433 EUR", "Hours without idle cost: 1", "already closed"}, nil},
-		{"bill --period 2027-01 -n a -o json", []string{`"EUR": "3703433"`}, totals},
+		{"bill --period 2027-01 -n a -o json", []string{`"EUR": "3703433"`}, append(totals, "estimated")},
 		{"statements default-000001 -n a", []string{"idle idle:2027-01", "2.70"}, totals},
 		{"explain a/web 2027-01", []string{"2.703433 EUR is billed as the share of idle cost for 30 cpuHour (cluster: 12.345678 EUR idle, 137 measured, 91.5 billed)"}, nil},
 		{"explain a/web 2027-01 -n a", []string{"2.703433 EUR"}, totals},

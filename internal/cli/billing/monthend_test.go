@@ -163,7 +163,7 @@ func TestRerateReplacesEarlierReratings(t *testing.T) {
 	}
 	wantBooked(rerateJanuary + "--id r2 -f original.yaml -n acme-labs")
 	wantBooked(rerateJanuary + "--id r2 -f original.yaml --subscription acme-labs/labs-support")
-	if got := wantBooked(rerateJanuary+"--id r2 -f original.yaml --dry-run", 250000); !strings.Contains(got.stderr, "undoes an earlier re-rating") {
+	if got := wantBooked(rerateJanuary+"--id r2 -f original.yaml --dry-run", 250000); !strings.Contains(got.stderr, "replaces the prices of re-rating r1") {
 		t.Errorf("no warning in %q", got.stderr)
 	}
 	wantBooked("adjust --id undo --reason Mistake --reverse r1", 250000)

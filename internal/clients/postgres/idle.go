@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -26,14 +27,15 @@ func DueIdleHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]
 
 // StoreIdleHour sets the costs of an hour that [DueIdleHours] returned. It never replaces
 // a stored cost, which may have been billed.
-func StoreIdleHour(ctx context.Context, db DB, clusterID string, hour time.Time, costs idle.Costs, currency string, at time.Time) error {
+func StoreIdleHour(ctx context.Context, db DB, clusterID string, hour time.Time, costs idle.Costs, prices idle.Prices, at time.Time) error {
 	meters := meter.Requestable()
-	amounts := make([]int64, len(meters))
+	amounts, rates := make([]int64, len(meters)), make([]pgtype.Int8, len(meters))
 	for i, m := range meters {
-		amounts[i] = int64(costs[m])
+		amounts[i], rates[i] = int64(costs[m]), pgtype.Int8{Int64: int64(prices.Rates[m]), Valid: prices.Rates != nil}
 	}
 	return exec(ctx, db, NewQuery(fmt.Sprintf("store the idle cost of hour %q", hour.UTC().Format(time.RFC3339)), sqlFile("store_idle_hour"), pgx.StrictNamedArgs{
-		"cluster_id": clusterID, "hour": hour, "meters": meters, "amounts": amounts, "currency": currency, "at": at,
+		"cluster_id": clusterID, "hour": hour, "meters": meters, "amounts": amounts, "currency": prices.Currency,
+		"rates": rates, "own_prices": prices.Own, "at": at,
 	}))
 }
 

@@ -3,10 +3,13 @@ package postgres
 import (
 	"context"
 	"fmt"
-	"slices"
+	"math/big"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
@@ -34,36 +37,51 @@ func (m IdleMonth) SharingOfferings(ctx context.Context) ([]int64, error) {
 	return All[int64](ctx, m.DB, m.query("the Offerings that share the idle cost", sqlFile("idle_offerings"), m.args()))
 }
 
-// Quantities returns the final quantities of all Subscriptions through their cut-offs,
-// the last hours to count by uid. Nil cut-offs select all final hours. sharing is the
-// result of SharingOfferings.
-func (m IdleMonth) Quantities(ctx context.Context, sharing []int64, cutoffs map[string]time.Time) ([]idle.Quantity, error) {
-	uids, last := make([]string, 0, len(cutoffs)), make([]time.Time, 0, len(cutoffs))
-	for uid, hour := range cutoffs {
-		uids, last = append(uids, uid), append(last, hour)
+// Hours returns the hours whose idle cost and usage are stored, by time and meter.
+func (m IdleMonth) Hours(ctx context.Context) ([]idle.Hour, error) {
+	return All[idle.Hour](ctx, m.DB, m.query("the hourly idle cost", sqlFile("idle_hours"), m.args()))
+}
+
+// An IdleCharge is a final charge of a meter that has idle cost.
+type IdleCharge struct {
+	VersionID, OfferingVersionID int64
+	Start                        time.Time
+	Meter                        meter.Name
+	Quantity                     *big.Int // Scaled as by charge.DecimalQuantity.
+	BookID                       int64    // Zero if none is recorded.
+	Currency                     string
+}
+
+// Charges visits the charges under some Offering versions, of the Subscriptions in uids or,
+// if that is nil, of all. The argument of visit is valid during the call.
+func (m IdleMonth) Charges(ctx context.Context, offerings []int64, uids []string, visit func(*IdleCharge) error) error {
+	type row struct {
+		IdleCharge
+
+		Quantity pgtype.UndecodedBytes // Several times faster to decode here.
 	}
+	var quantity charge.Scaled
 	args := m.args()
-	args["sharing"], args["uids"], args["last"], args["all_hours"] = append([]int64{}, sharing...), uids, last, cutoffs == nil
+	args["offerings"], args["uids"] = append([]int64{}, offerings...), uids
+	return Each(ctx, m.DB, m.query("the billed quantities", sqlFile("idle_charges"), args), func(r *row) error {
+		decodeNumeric(&quantity, r.Quantity)
+		r.IdleCharge.Quantity = quantity.Int.Mul(&quantity.Int, pow10(charge.QuantityDigits))
+		quantity.Int.Quo(&quantity.Int, pow10(int32(quantity.Digits))) //nolint:gosec // A NUMERIC has at most 16,383 decimals.
+		return visit(&r.IdleCharge)
+	})
+}
+
+// MonthlyQuantities returns the quantities that a close of format 1 divided the idle cost
+// by. sharing is the result of SharingOfferings.
+func (m IdleMonth) MonthlyQuantities(ctx context.Context, sharing []int64) ([]idle.Quantity, error) {
+	args := m.args()
+	args["sharing"] = append([]int64{}, sharing...)
 	return All[idle.Quantity](ctx, m.DB, m.query("the billed quantities", sqlFile("idle_quantities"), args))
 }
 
-// Pools returns the idle cost that is stored now, ordered by meter and currency, and in
-// ascending order the hours with measured usage that lack it.
-func (m IdleMonth) Pools(ctx context.Context, quantities []idle.Quantity) (pools []idle.Pool, missing []time.Time, err error) {
-	type row struct {
-		idle.Pool
-
-		Missing []time.Time
-	}
-	err = Each(ctx, m.DB, m.query("the idle cost", sqlFile("idle_month"), m.args()), func(r *row) error {
-		if missing = append(missing, r.Missing...); r.Currency != "" {
-			r.Billed = idle.Billed(r.Meter, quantities)
-			pools = append(pools, r.Pool)
-		}
-		return nil
-	})
-	slices.SortFunc(missing, time.Time.Compare)
-	return pools, slices.CompactFunc(missing, time.Time.Equal), err
+// MonthlyPools returns the pools of format 1 as they are now, without Billed.
+func (m IdleMonth) MonthlyPools(ctx context.Context) ([]idle.Pool, error) {
+	return All[idle.Pool](ctx, m.DB, m.query("the idle cost", sqlFile("idle_month"), m.args()))
 }
 
 // StorePools records the pools of a close, after its row in billing_periods.
@@ -86,11 +104,13 @@ func (m IdleMonth) StoredPools(ctx context.Context) ([]idle.Pool, error) {
 	return All[idle.Pool](ctx, m.DB, m.query("the shared idle cost", sql, m.args()))
 }
 
-// A BookedShare is an idle share on a statement, and the pool that it was taken from.
+// A BookedShare is the sum of the idle shares that were booked for a meter, the quantity
+// that was billed, and the totals of the month's close.
 type BookedShare struct {
 	idle.Share
 
-	Pool idle.Pool
+	Units *big.Rat
+	Pool  idle.Pool
 }
 
 // BookedShares returns the idle shares of one Subscription. There are none until the
@@ -100,6 +120,6 @@ func (m IdleMonth) BookedShares(ctx context.Context, uid string) ([]BookedShare,
 		return nil, err
 	}
 	args := m.args()
-	args["id"], args["uid"] = idle.ID(m.Month), uid
+	args["uid"] = uid
 	return All[BookedShare](ctx, m.DB, m.query("the idle shares", sqlFile("idle_shares"), args))
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -45,7 +47,10 @@ type Closing struct {
 	Grace                   time.Duration
 	Allowed                 []string
 	Waived                  []bill.Blocker
-	IdleHoursMissing        *int // Nil if no Subscription shares idle cost.
+
+	IdleHoursMissing *int                // Nil if no Subscription shares idle cost in Month.
+	IdleAwaited      []time.Time         // The hours of all settled months that lacked idle cost.
+	Settlements      []settlement.Record // Of the months whose idle cost it divided.
 
 	Cutoffs    []Cutoff
 	Statements []statement.Statement
@@ -76,14 +81,15 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	}
 	period := []any{
 		clusterID, c.Month, c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
-		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing,
+		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing, c.IdleAwaited, c.Settlements,
 	}
 
 	for _, t := range []struct {
 		table, columns string
 		rows           [][]any
 	}{
-		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version idle_hours_missing", [][]any{period}},
+		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version " +
+			"idle_hours_missing idle_awaited settlements", [][]any{period}},
 		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
 		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits", headers},
 		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +
@@ -108,20 +114,6 @@ func AddAdjustments(ctx context.Context, tx pgx.Tx, clusterID string, rows []sta
 		}
 	}
 	return insert(ctx, tx, "adjustments", columns, values...)
-}
-
-// A Rerating is the request behind the adjustments of a re-rating.
-type Rerating struct {
-	ID, Reason, PricesJSON string
-	Month                  time.Time
-	RootUID                string   // Empty for all Subscriptions.
-	Namespaces             []string // Not nil.
-}
-
-// AddRerating stores the request of a re-rating.
-func AddRerating(ctx context.Context, tx pgx.Tx, clusterID string, r Rerating, now time.Time) error {
-	return insert(ctx, tx, "reratings", "cluster_id id period subscription_uid namespaces reason prices created_at",
-		[]any{clusterID, r.ID, r.Month, binaryUID(r.RootUID), r.Namespaces, r.Reason, r.PricesJSON, now.Truncate(time.Second)})
 }
 
 // insert copies rows into a table. columns is separated by spaces.

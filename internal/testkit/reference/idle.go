@@ -2,9 +2,9 @@ package reference
 
 import "math/big"
 
-// IdleShare returns what a Subscription pays of a month's idle cost for one meter, in
-// micros. own is its billed quantity, measured the cluster's usage, and billed the
-// quantities of all Subscriptions, including own.
+// IdleShare returns what a Subscription pays of an idle cost, in micros. own is its billed
+// quantity, measured the cluster's usage, and billed the quantities of everything that
+// ran, including own.
 func IdleShare(idleMicros int64, own, measured string, billed []string) int64 {
 	sum := new(big.Rat)
 	for _, quantity := range billed {

@@ -67,12 +67,12 @@ func (r *run) collectIdleHour(ctx context.Context, h time.Time) error {
 	if err != nil {
 		return errors.Join(err, postgres.RecordIdleFailure(ctx, r.pool, r.scope.ClusterID, h, err, r.now))
 	}
-	return postgres.StoreIdleHour(ctx, r.pool, r.scope.ClusterID, h, costs, r.idleCurrency, r.now)
+	return postgres.StoreIdleHour(ctx, r.pool, r.scope.ClusterID, h, costs, r.idlePrices, r.now)
 }
 
 // fetchIdle reads the whole response, because only its end shows that it is valid.
 func (r *run) fetchIdle(ctx context.Context, h time.Time) (idle.Costs, error) {
-	if r.idleCurrency == "" {
+	if r.idlePrices.Currency == "" {
 		return nil, errNoCurrency
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.Settings.Timeouts.OpenCostFetch)

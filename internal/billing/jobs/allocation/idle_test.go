@@ -10,7 +10,11 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
 // enableIdle sets collectIdle and makes each run cover the given number of past hours.
@@ -75,6 +79,30 @@ func TestRecordedIdleCost(t *testing.T) {
 				t.Errorf("got the events %q and the allocations %q", events, rows)
 			}
 		})
+	}
+}
+
+// The spec can be ahead of OpenCost, so the rates are those of the status.
+func TestIdlePricesAreThoseThatOpenCostHas(t *testing.T) {
+	w := newFixture(t)
+	w.enableIdle(1)
+	var books v1alpha1.PriceBookList
+	if err := w.kube.List(t.Context(), &books); err != nil {
+		t.Fatal(err)
+	}
+	book := &books.Items[0]
+	book.Status.Active, book.Status.ActivePricing = true, map[string]string{"CPU": "5", "RAM": "0.25", "GPU": "0"}
+	for n, conditions := range [][]metav1.Condition{nil, {{Type: "PricingMounted", Status: metav1.ConditionFalse}}} {
+		book.Status.Conditions = conditions
+		if err := w.kube.Status().Update(t.Context(), book); err != nil {
+			t.Fatal(err)
+		}
+		w.respondIdle(8+n, idleCost(8+n, "30"))
+		w.collect(9 + n)
+	}
+	got := w.list("SELECT concat_ws(' ', own_prices, rate_micros) FROM idle_hours ORDER BY hour, meter")
+	if diff := cmp.Diff([]string{"f 5000000", "f 0", "f 250000", "t", "t", "t"}, got); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
 

@@ -112,7 +112,7 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 			pinned:  pinned,
 			now:     started,
 
-			idleCurrency: idleCurrency(books, book),
+			idlePrices: idlePrices(books, book),
 		}
 		return r.do(ctx)
 	})

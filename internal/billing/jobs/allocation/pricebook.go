@@ -6,6 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -42,18 +47,23 @@ func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1a
 	return nil, nil //nolint:nilnil // Having no PriceBook is not an error.
 }
 
-// idleCurrency returns the currency of OpenCost's costs. OpenCost gets the rates of the
+// idlePrices returns the prices of OpenCost's costs. OpenCost gets the rates of the
 // active PriceBook, which need not be the one that prices the run's allocations.
-func idleCurrency(found []v1alpha1.PriceBook, used *postgres.PriceBookRow) string {
+func idlePrices(found []v1alpha1.PriceBook, used *postgres.PriceBookRow) idle.Prices {
 	for i := range found {
 		if b := objects.PriceBook(&found[i]); b.Active && b.Mode == pricing.Currency {
-			return b.Currency
+			prices := idle.Prices{Currency: b.Currency, Own: meta.IsStatusConditionFalse(found[i].Status.Conditions, objects.TypePricingMounted)}
+			// The spec is ahead of OpenCost until that has restarted.
+			if rates := pricing.CapacityRates(found[i].Status.ActivePricing); rates != nil && !prices.Own {
+				prices.Rates = charge.RatesOf(rates)
+			}
+			return prices
 		}
 	}
 	if used == nil {
-		return ""
+		return idle.Prices{}
 	}
-	return used.Currency
+	return idle.Prices{Currency: used.Currency}
 }
 
 // storePriceBook stores the rates of a valid PriceBook, or loads the last valid rates

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -34,7 +36,7 @@ type run struct {
 	pinned  time.Time              // The scheduled hour, which the run treats as the current one.
 	now     time.Time              // The start time, used for all decisions.
 
-	idleCurrency string // Of OpenCost's prices; empty if unknown.
+	idlePrices idle.Prices
 
 	ledger collection.Ledger // The outcome of each hour in earlier runs.
 	stats  runStats

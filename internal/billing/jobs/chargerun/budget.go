@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -40,23 +41,40 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 	}
 
 	month := bill.MonthOf(p.pinned.Hour)
+	previous := bill.MonthOf(month.From.Add(-time.Hour))
+	// A budget that the last hours of a month exceed is first seen in the next one.
+	unfinished := map[string]bill.Budget{}
+	for _, s := range subs {
+		c := s.observed.budget
+		if budget, has := budgets[s.uid]; has && c != nil && c.Reason != v1alpha1.ReasonActualExceeded && strings.HasPrefix(c.Message, previous.String()) {
+			unfinished[s.uid] = budget
+		}
+	}
 	store := report.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
-	var checks map[string]report.BudgetCheck
+	var checks, last map[string]report.BudgetCheck
 	err := store.Read(ctx, report.Scope{Namespaces: slices.Sorted(maps.Keys(namespaces))}, func(snapshot *report.Snapshot) (err error) {
-		checks, err = snapshot.CheckBudgets(ctx, month, budgets)
+		if checks, err = snapshot.CheckBudgets(ctx, month, budgets); err == nil && len(unfinished) > 0 {
+			last, err = snapshot.CheckBudgets(ctx, previous, unfinished)
+		}
 		return err
 	})
 	if err != nil {
 		return fmt.Errorf("cannot check the budgets: %w", err)
 	}
 	for _, s := range subs {
-		if check, checked := checks[s.uid]; checked {
-			condition := v1alpha1.BudgetChecked(budgetReasons[check.State], budgetMessage(month, check))
-			s.budgetCondition = transitionOf(s.observed.budget).withTime(s.withGeneration(condition), p.db.now)
-			s.budgetOmitsAmounts = len(check.OtherCurrencies) > 0
+		if check := last[s.uid]; check.State == bill.ActualExceeded {
+			p.setBudget(s, previous, check)
+		} else if check, checked := checks[s.uid]; checked {
+			p.setBudget(s, month, check)
 		}
 	}
 	return nil
+}
+
+func (p publisher) setBudget(s *subscriptionState, month bill.Period, check report.BudgetCheck) {
+	condition := v1alpha1.BudgetChecked(budgetReasons[check.State], budgetMessage(month, check))
+	s.budgetCondition = transitionOf(s.observed.budget).withTime(s.withGeneration(condition), p.db.now)
+	s.budgetOmitsAmounts = len(check.OtherCurrencies) > 0
 }
 
 func budgetMessage(month bill.Period, c report.BudgetCheck) string {

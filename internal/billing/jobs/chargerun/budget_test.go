@@ -81,6 +81,28 @@ func TestBudgetConditionFollowsTheMonth(t *testing.T) {
 	s.wantBudget("web", "")
 }
 
+// A fee of 300.00 for April accrues by 10.00 a day, and is charged in its last hour.
+func TestBudgetCountsAMonthlyFeeAsItAccrues(t *testing.T) {
+	s := newScenario(t)
+	monthly := fee(v1alpha1.TickAlignmentMonthBoundary, "1", 300e6)
+	monthly.Pricing.SubscriptionFee.Currency = "EUR"
+	s.createOffering("monthly", monthly)
+	for name, budget := range map[string]int64{"small": 100e6, "close": 299_900_000} {
+		s.createSubscription(name, "monthly", "2026-03-31T00:00:00Z")
+		s.setBudget(name, &v1alpha1.Budget{AmountMicros: budget, Currency: "EUR"})
+	}
+	s.mustRun("2026-04-11T00:00:00Z")
+	s.wantBudget("small", "False/ForecastExceeded 2026-04: cost 100.000000, forecast 300.000000 and budget 100.000000 EUR")
+	s.mustRun("2026-04-14T00:00:00Z")
+	s.wantBudget("small", "True/ActualExceeded 2026-04: cost 130.000000, forecast 300.000000 and budget 100.000000 EUR")
+
+	s.mustRun("2026-05-01T00:00:00Z")
+	s.wantBudget("small", "False/ForecastExceeded 2026-05: cost 0.000000, forecast 300.000000 and budget 100.000000 EUR")
+	s.wantBudget("close", "True/ActualExceeded 2026-04: cost 300.000000, forecast 300.000000 and budget 299.900000 EUR")
+	s.mustRun("2026-05-01T01:00:00Z") // One of 744 hours.
+	s.wantBudget("close", "False/ForecastExceeded 2026-05: cost 0.403225, forecast 300.000000 and budget 299.900000 EUR")
+}
+
 // The parent ended in March. Its orphans still count, and one whose forecast overflows
 // affects no other budget.
 func TestBudgetCoversDescendants(t *testing.T) {

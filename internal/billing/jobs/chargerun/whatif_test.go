@@ -44,8 +44,8 @@ func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBo
 		record := postgres.HourRecord{Hour: window, State: collection.Final, Rules: &rules}
 		s.must(postgres.RecordHour(t.Context(), s.db.Pool, postgres.Scope{ClusterID: s.cluster, Aggregation: aggregation}, record, window))
 	}
-	s.exec(`INSERT INTO idle_hours (cluster_id, hour, updated_at, meter, amount_micros, currency)
-		SELECT cluster_id, hour, updated_at, meter, 7654321 * length(meter), 'EUR' FROM allocation_hours, unnest('{cpuHour,gpuHour,ramGbHour}'::text[]) AS meter`)
+	s.exec(`INSERT INTO idle_hours (cluster_id, hour, updated_at, meter, amount_micros, rate_micros, currency)
+		SELECT cluster_id, hour, updated_at, meter, 7654321 * length(meter), 31000, 'EUR' FROM allocation_hours, unnest('{cpuHour,gpuHour,ramGbHour}'::text[]) AS meter`)
 	if book != nil {
 		s.exec("UPDATE provider_allocations SET pricebook_id = $1, currency = 'EUR'", s.storeReferenceRates(book))
 	}

@@ -1,5 +1,7 @@
 -- The Subscriptions that can still be charged, with their fee, budget and progress.
 SELECT s.id, s.activated_at, s.deactivated_at, w.finalized_through + '1 hour' AS final_end,
+       -- A provisional row is that of the hour in progress, whose fee is still zero, unless it has ticks.
+       latest.window_start + CASE WHEN latest.finalized OR latest.quantity > 0 THEN interval '1 hour' ELSE '0' END AS charged_end,
        -- A final row after the watermark is a closing fee, after which nothing is due.
        CASE WHEN (latest.finalized AND latest.window_start > w.finalized_through) IS NOT TRUE THEN o.fee END AS fee,
        coalesce(o.fee ->> 'currency', latest.currency,
@@ -23,7 +25,7 @@ SELECT s.id, s.activated_at, s.deactivated_at, w.finalized_through + '1 hour' AS
                       ORDER BY id DESC
                       LIMIT 1) AS o ON true
   -- A fee has a row in every hour, with the currency that the last charge run gave it.
-  LEFT JOIN LATERAL (SELECT window_start, finalized, currency
+  LEFT JOIN LATERAL (SELECT window_start, finalized, currency, quantity
                        FROM subscription_charges
                       WHERE o.fee IS NOT NULL AND cluster_id = @cluster_id AND subscription_uid = s.uid AND charge_source = 'subscription'
                         AND window_start >= coalesce(w.finalized_through, s.activated_at - interval '1 hour')

@@ -1,13 +1,17 @@
--- The idle shares that the close of a month booked for one Subscription, with their inputs.
-SELECT a.meter, a.currency, a.amount_micros AS amount, a.subscription_uid::text AS uid, own.quantity AS units, true AS sharing,
-       a.meter AS "pool.meter", a.currency AS "pool.currency", p.idle_micros AS "pool.idle", p.measured AS "pool.measured",
-       p.billed AS "pool.billed"
-  FROM adjustments AS a
-  JOIN idle_pools AS p USING (cluster_id, period, meter, currency)
-  JOIN billing_cutoffs AS b USING (cluster_id, period, subscription_uid)
+-- The idle shares that are booked for one Subscription and month, with the totals of the month's close.
+SELECT meter, currency, a.amount, own.quantity AS units, meter AS "pool.meter", currency AS "pool.currency",
+       coalesce(p.idle_micros, 0) AS "pool.idle", p.measured AS "pool.measured", p.billed AS "pool.billed"
+  FROM (SELECT cluster_id, period, meter, currency, sum(amount_micros)::bigint AS amount
+          FROM adjustments
+         WHERE cluster_id = @cluster_id AND kind = 'idle' AND period = @from AND subscription_uid = @uid
+         GROUP BY 1, 2, 3, 4) AS a
+  LEFT JOIN idle_pools AS p USING (cluster_id, period, meter, currency)
  CROSS JOIN LATERAL (SELECT sum(quantity) AS quantity
                        FROM subscription_charges
-                      WHERE cluster_id = a.cluster_id AND subscription_uid = a.subscription_uid AND charge_source = a.meter
-                        AND window_start >= @from AND window_start <= b.last_hour) AS own
- WHERE a.cluster_id = @cluster_id AND a.id = @id AND a.subscription_uid = @uid
+                      WHERE cluster_id = a.cluster_id AND subscription_uid = @uid AND charge_source = a.meter
+                        AND window_start >= @from AND window_start < @to
+                        AND window_start <= (SELECT max(last_hour)
+                                               FROM billing_cutoffs
+                                              WHERE cluster_id = a.cluster_id AND subscription_uid = @uid)) AS own
+ WHERE a.amount <> 0
  ORDER BY 1, 2;

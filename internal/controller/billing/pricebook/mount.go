@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -14,9 +16,6 @@ import (
 )
 
 const (
-	// typePricingMounted is present only on the active PriceBook, while it is False.
-	typePricingMounted = "PricingMounted"
-
 	reasonConfigMapNotMounted = "ConfigMapNotMounted"
 
 	// mountPollInterval is how soon a corrected Deployment is noticed. The controller
@@ -36,18 +35,18 @@ func (e *external) reportMount(ctx context.Context, b *v1alpha1.PriceBook) {
 		}
 	}
 	if problem == "" {
-		meta.RemoveStatusCondition(&b.Status.Conditions, typePricingMounted)
+		meta.RemoveStatusCondition(&b.Status.Conditions, objects.TypePricingMounted)
 		return
 	}
 	b.Report(metav1.Condition{
-		Type: typePricingMounted, Status: metav1.ConditionFalse, Reason: reasonConfigMapNotMounted,
+		Type: objects.TypePricingMounted, Status: metav1.ConditionFalse, Reason: reasonConfigMapNotMounted,
 		Message: problem + ", so OpenCost shows other prices; charges are not affected; install OpenCost with examples/opencost/values.yaml",
 	})
 }
 
 // poll shortens the resync interval while the PricingMounted condition is False.
 func poll(mg resource.Managed, common time.Duration) time.Duration {
-	if mg.GetCondition(typePricingMounted).Status == corev1.ConditionFalse {
+	if mg.GetCondition(objects.TypePricingMounted).Status == corev1.ConditionFalse {
 		return min(common, mountPollInterval)
 	}
 	return common

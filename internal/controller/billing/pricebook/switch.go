@@ -3,6 +3,8 @@ package pricebook
 import (
 	"context"
 
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -84,7 +86,7 @@ func (e *external) demote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Status.ActivePricing = nil
 	e.prices.seed(b)
 	b.Status.ObservedPrices = nil
-	meta.RemoveStatusCondition(&b.Status.Conditions, typePricingMounted)
+	meta.RemoveStatusCondition(&b.Status.Conditions, objects.TypePricingMounted)
 	b.Report(v1alpha1.Demoted(e.next.messageDemoted(b)))
 	if err := e.statuses.UpdateIfChanged(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot demote price book %q", key(b))

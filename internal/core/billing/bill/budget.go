@@ -28,7 +28,7 @@ const (
 type BudgetStatus struct {
 	Budget
 
-	Actual   Micros      `json:"actualMicros"` // Includes provisional charges.
+	Actual   Micros      `json:"actualMicros"` // Includes provisional charges, estimates and accrued fees.
 	Forecast Micros      `json:"forecastMicros"`
 	State    BudgetState `json:"state"`
 
@@ -93,8 +93,9 @@ type Outlook struct {
 }
 
 // ItemsWithOutlook is Items with forecasts and budgets. It also keeps the Subscriptions
-// that have only a forecast or a budget.
-func ItemsWithOutlook(arranged []Subscription, budgets map[string]Budget, actual, forecast map[string]Sums) ([]Item, error) {
+// that have only a forecast or a budget. Budgets count spent, which is actual plus the fees
+// that have accrued.
+func ItemsWithOutlook(arranged []Subscription, budgets map[string]Budget, actual, spent, forecast map[string]Sums) ([]Item, error) {
 	own := make(map[string]Sums, len(actual))
 	for _, uid := range slices.AppendSeq(slices.Collect(maps.Keys(forecast)), maps.Keys(budgets)) {
 		own[uid] = nil
@@ -102,7 +103,7 @@ func ItemsWithOutlook(arranged []Subscription, budgets map[string]Budget, actual
 	maps.Copy(own, actual)
 	items, itemsErr := Items(arranged, own)
 	subtrees, sumsErr := subtreeSums(arranged, forecast)
-	statuses, budgetsErr := CheckBudgets(arranged, budgets, actual, forecast)
+	statuses, budgetsErr := CheckBudgets(arranged, budgets, spent, forecast)
 	for i, item := range items {
 		items[i].Outlook = &Outlook{Forecast: forecast[item.UID], SubtreeForecast: subtrees[item.UID]}
 		if status, has := statuses[item.UID]; has {

@@ -70,6 +70,9 @@ type Entry struct {
 	Time     time.Time // Any instant of the entry's day. Only ByDay reads it.
 	Currency string
 	Amount   Micros
+
+	// Estimated is true for an amount that is not booked until its month is closed.
+	Estimated bool
 }
 
 // Value returns the entry's value for a key, or "" if it has none.

@@ -40,12 +40,7 @@ type Line struct {
 func (c Calculator) Line(a *Allocation, window time.Time, m Meter, books PriceBooks) (Line, error) {
 	var acc Accumulator
 	quantity := func(basis pricing.Basis) *big.Rat {
-		t := Tally{meters: Meters{{Name: m.Name, Basis: basis}}}
-		acc.Add(&t, a, c.active, window)
-		if usage := acc.usage(&t, m.Name); len(usage) > 0 {
-			return usage[0].Quantity
-		}
-		return new(big.Rat)
+		return acc.measure(a, c.active, window, Meter{Name: m.Name, Basis: basis})
 	}
 	l := Line{Start: a.Start, End: a.End, BookID: a.BookID, Used: quantity(pricing.BasisUsage), Quantity: quantity(m.Basis), Amount: new(big.Rat)}
 	l.SpanSeconds, l.WholeSeconds = a.billable(c.active, window)

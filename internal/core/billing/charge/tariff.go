@@ -31,6 +31,19 @@ func (t *Tariff) selectBook(id int64) (err error) {
 	return err
 }
 
+// Rated reports whether a PriceBook has a rate for the meter.
+func (t *Tariff) Rated(bookID int64) bool { return t.Books.rated(Usage{Meter: t.Name, BookID: bookID}) }
+
+// LastBook returns the highest id of the PriceBooks that price the tally's usage, or zero.
+func (t *Tally) LastBook(tariff *Tariff) (id int64) {
+	for i := range t.parts {
+		if p := &t.parts[i]; p.meter == tariff.Name && tariff.Rated(p.bookID) {
+			id = max(id, p.bookID)
+		}
+	}
+	return id
+}
+
 // Price calls add with the charge that [Calculator.ClosedRows] gives for one meter, split as by
 // [Row.EachCurrency]. Usage without a rate costs nothing. It returns [money.ErrOverflow]
 // or the error of add.
@@ -71,7 +84,7 @@ func (acc *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string
 func (acc *Accumulator) Quantity(t *Tally, tariff *Tariff) *big.Int {
 	sum, divisor := new(big.Int), big.NewInt(1) // A fraction that is not reduced.
 	for i := range t.parts {
-		if p := &t.parts[i]; p.meter == tariff.Name && tariff.Books.rated(Usage{Meter: p.meter, BookID: p.bookID}) {
+		if p := &t.parts[i]; p.meter == tariff.Name && tariff.Rated(p.bookID) {
 			denominator := acc.denominator(p)
 			sum.Mul(sum, denominator).Add(sum, acc.product.Mul(&p.sum.Int, divisor))
 			divisor.Mul(divisor, denominator)

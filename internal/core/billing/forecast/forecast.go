@@ -2,7 +2,7 @@
 // that are not final yet.
 //
 // Fees are known in advance, so they are exact. Usage continues at the average of the
-// latest final hours. A month's forecast is its final entries plus this projection.
+// latest final hours, and idle shares at that of the month's. A month's forecast is its final entries plus this projection.
 package forecast
 
 import (
@@ -39,17 +39,25 @@ type Subscription struct {
 	// FinalEnd is the end of the last final hour. It is zero if no hour is final.
 	FinalEnd time.Time
 
+	// ChargedEnd is the time until which the fee is charged, finally or not.
+	ChargedEnd time.Time
+
 	Fee         *tick.Terms // Nil if there is no fee, or if all of it has been charged.
 	FeeCurrency string
 
-	// Usage holds the sums of the usage charges in Sample.
-	Usage map[Source]bill.Micros
+	// Usage holds the sums of the usage charges in Sample, and Idle the idle shares of the
+	// month's final hours.
+	Usage, Idle map[Source]bill.Micros
 }
 
 // Sample returns the final hours whose usage is extrapolated: the last 168, which may
 // begin in the previous month. It returns false if there are fewer than 24.
 func (s Subscription) Sample() (bill.Period, bool) {
-	sample := bill.Period{From: later(hour.Of(s.Active.ActivatedAt), s.FinalEnd.Add(-maxSample)), To: s.FinalEnd}
+	return s.sampleFrom(s.FinalEnd.Add(-maxSample))
+}
+
+func (s Subscription) sampleFrom(earliest time.Time) (bill.Period, bool) {
+	sample := bill.Period{From: later(hour.Of(s.Active.ActivatedAt), earliest), To: s.FinalEnd}
 	return sample, !sample.From.Add(minSample).After(sample.To)
 }
 
@@ -67,8 +75,25 @@ func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, erro
 			rest.To = end
 		}
 	}
-	usage, err := s.projectUsage(split(rest, byDay))
-	return slices.DeleteFunc(append(fees, usage...), func(e bill.Entry) bool { return e.Amount == 0 }), err
+	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), split(rest, byDay))
+	shares, err := s.extrapolate(s.Idle, month.From, split(rest, byDay))
+	return slices.DeleteFunc(slices.Concat(fees, usage, shares), func(e bill.Entry) bool { return e.Amount == 0 }), cmp.Or(usageErr, err)
+}
+
+// Accrued returns the part of the fee period in progress at ChargedEnd that has passed, if
+// the month bills that period. It can return money.ErrOverflow.
+func (s Subscription) Accrued(month bill.Period) (bill.Entry, error) {
+	var (
+		amount money.Micros
+		err    error
+	)
+	if s.Fee != nil && !s.ChargedEnd.IsZero() {
+		var due time.Time
+		if amount, due, err = s.Fee.Apply(s.Active).Accrued(s.ChargedEnd); !due.After(month.From) || due.After(month.To) {
+			amount = 0
+		}
+	}
+	return s.entry(Source{Meter: string(meter.Subscription), Currency: s.FeeCurrency}, month, amount), err
 }
 
 func (s Subscription) projectFee(spans []bill.Period) ([]bill.Entry, error) {
@@ -87,14 +112,15 @@ func (s Subscription) projectFee(spans []bill.Period) ([]bill.Entry, error) {
 	return entries, nil
 }
 
-// projectUsage rounds down once per currency. Each entry gets the increase of the rounded
-// running total, so the entries add up to the same amount however they are split.
-func (s Subscription) projectUsage(spans []bill.Period) ([]bill.Entry, error) {
-	sample, sufficient := s.Sample()
+// extrapolate continues sums, which cover the final hours from earliest on. It rounds down
+// once per currency. Each entry gets the increase of the rounded running total, so the
+// entries add up to the same amount however they are split.
+func (s Subscription) extrapolate(sums map[Source]bill.Micros, earliest time.Time, spans []bill.Period) ([]bill.Entry, error) {
+	sample, sufficient := s.sampleFrom(earliest)
 	if !sufficient {
 		return nil, nil
 	}
-	sources := slices.SortedFunc(maps.Keys(s.Usage), func(a, b Source) int {
+	sources := slices.SortedFunc(maps.Keys(sums), func(a, b Source) int {
 		return cmp.Or(cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Meter, b.Meter))
 	})
 	var (
@@ -108,7 +134,7 @@ func (s Subscription) projectUsage(spans []bill.Period) ([]bill.Entry, error) {
 			running, projected = big.Int{}, 0
 		}
 		for _, span := range spans {
-			running.Add(&running, money.Micros(s.Usage[source]).Times(hours(span)))
+			running.Add(&running, money.Micros(sums[source]).Times(hours(span)))
 			total, err := money.FloorDiv(&running, sampleHours)
 			if err != nil {
 				return nil, err

@@ -66,6 +66,11 @@ func TestProject(t *testing.T) {
 			in:     Subscription{Active: lastYear, FinalEnd: at("22T00:00"), Fee: terms(t, tick.DayBoundary, 3e6), Usage: map[Source]bill.Micros{cpu: 16_800_000}},
 			want:   map[Source]bill.Micros{fee: 30e6, cpu: 24e6},
 		},
+		"IdleShares": {
+			reason: "The 21 final days of the month have 42.00 of shares, and 10 days are left.",
+			in:     Subscription{Active: lastYear, FinalEnd: at("22T00:00"), Idle: map[Source]bill.Micros{cpu: 42e6}},
+			want:   map[Source]bill.Micros{cpu: 20e6},
+		},
 		"OneDay": {
 			reason: "24 final hours, including the partial first one, are enough.",
 			in:     Subscription{Active: tick.ActivePeriod{ActivatedAt: at("29T00:30")}, FinalEnd: at("30T00:00"), Usage: map[Source]bill.Micros{cpu: 100}},
@@ -141,6 +146,31 @@ func TestOverflowIsAnError(t *testing.T) {
 		s.Active.ActivatedAt, s.FinalEnd = at("01T00:00"), at("03T00:00")
 		if _, err := s.Project(january, false); !errors.Is(err, money.ErrOverflow) {
 			t.Errorf("%+v: got %v, want an overflow", s, err)
+		}
+	}
+}
+
+func TestAccrued(t *testing.T) {
+	lastYear := tick.ActivePeriod{ActivatedAt: january.From.AddDate(-1, 0, 0)}
+	quarterly, err := tick.ParseTerms(tick.ActivatedAt, "2160h", 900e6, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tc := range map[string]struct {
+		in   Subscription
+		want bill.Micros
+	}{
+		"TenOf31Days":   {Subscription{Active: lastYear, Fee: terms(t, tick.MonthBoundary, 310e6), ChargedEnd: at("11T00:00")}, 100e6},
+		"AtABoundary":   {Subscription{Active: lastYear, Fee: terms(t, tick.DayBoundary, 24e6), ChargedEnd: at("11T00:00")}, 0},
+		"OpeningPeriod": {Subscription{Active: tick.ActivePeriod{ActivatedAt: at("11T12:00")}, Fee: terms(t, tick.DayBoundary, 24e6), ChargedEnd: at("11T15:00")}, 3e6},
+		"DueNextMonth":  {Subscription{Active: tick.ActivePeriod{ActivatedAt: at("01T00:00")}, Fee: &quarterly, ChargedEnd: at("11T00:00")}, 0},
+		"NeverCharged":  {Subscription{Active: lastYear, Fee: terms(t, tick.MonthBoundary, 310e6)}, 0},
+		"AfterTheEnd": {Subscription{
+			Active: tick.ActivePeriod{ActivatedAt: at("01T00:00"), DeactivatedAt: at("05T10:00")}, Fee: terms(t, tick.DayBoundary, 24e6), ChargedEnd: at("11T15:00"),
+		}, 0},
+	} {
+		if got, err := tc.in.Accrued(january); got.Amount != tc.want || err != nil {
+			t.Errorf("%s: got %d and error %v, want %d", name, got.Amount, err, tc.want)
 		}
 	}
 }

@@ -15,6 +15,13 @@ import (
 // Costs are the idle costs of one hour, by meter.
 type Costs map[meter.Name]money.Micros
 
+// Prices are those that OpenCost computes idle cost with.
+type Prices struct {
+	Currency string       // Empty if unknown.
+	Rates    charge.Rates // Nil if unknown.
+	Own      bool         // OpenCost does not read the PriceBook's rates.
+}
+
 // NewCosts converts OpenCost's costs, in currency units, and rounds them down. A negative
 // cost, which overcommitted nodes produce, counts as zero. It returns an error for a cost
 // above [charge.DefaultMaxAmount].

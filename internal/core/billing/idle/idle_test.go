@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"math/rand/v2"
+	"strconv"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -24,22 +25,23 @@ func divide(t *testing.T, cost money.Micros, measured string, billed []string, s
 	t.Helper()
 	quantities := make([]Quantity, 0, len(billed)+1)
 	for i, units := range billed {
-		quantities = append(quantities, Quantity{VersionID: int64(i), Meter: meter.CPUHour, Units: rat(units), Sharing: i < sharing})
+		quantities = append(quantities, Quantity{UID: strconv.Itoa(i), Meter: meter.CPUHour, Units: rat(units), Sharing: i < sharing})
 	}
 	quantities = append(quantities, Quantity{Meter: meter.RAMGbHour, Units: rat("1000"), Sharing: true}) // Must not count.
 	pool := Pool{Meter: meter.CPUHour, Currency: "EUR", Idle: cost, Measured: rat(measured), Billed: Billed(meter.CPUHour, quantities)}
-	shares, err := Shares([]Pool{pool}, quantities)
+	shares, err := MonthlyShares([]Pool{pool}, quantities)
 	if err != nil {
 		t.Fatal(err)
 	}
 	amounts := make([]money.Micros, len(billed))
 	for _, s := range shares {
-		amounts[s.VersionID] += s.Amount
+		i, _ := strconv.Atoi(s.UID)
+		amounts[i] += s.Amount
 	}
 	return amounts
 }
 
-func TestShares(t *testing.T) {
+func TestMonthlyShares(t *testing.T) {
 	for name, tc := range map[string]struct {
 		reason   string
 		measured string
@@ -59,7 +61,7 @@ func TestShares(t *testing.T) {
 	}
 }
 
-func TestSharesAgreeWithReferenceAndNeverExceedTheCost(t *testing.T) {
+func TestMonthlySharesAgreeWithReferenceAndNeverExceedTheCost(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	quantity := func() string { return fmt.Sprintf("%d.%012d", r.Int64N(1+r.Int64N(1000)), r.Int64N(1e12)*r.Int64N(2)) }
 	for n := range 5000 {

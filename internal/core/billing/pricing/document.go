@@ -33,6 +33,15 @@ func Document(name string, r Rates) map[string]string {
 	}
 }
 
+// CapacityRates returns the rates of node capacity in a [Document], or nil if it has none.
+func CapacityRates(doc map[string]string) ParsedRates {
+	rates, _, err := Parse(Rates{FieldCPUHour: doc["CPU"], FieldRAMGbHour: doc["RAM"], FieldGPUHour: doc["GPU"]})
+	if err != nil || len(rates) == 0 {
+		return nil
+	}
+	return rates
+}
+
 // EncodeDocument returns canonical JSON: sorted keys, two-space indentation and a
 // trailing newline.
 func EncodeDocument(doc map[string]string) (string, error) {

@@ -14,7 +14,10 @@ import (
 // FormatVersion identifies the rules by which [Build] computes statements (monthly
 // invoices). It is stored when a month's statements are issued, so that they can still
 // be verified after the rules change.
-const FormatVersion = 1
+const FormatVersion = 2
+
+// MonthlyIdleFormat is the earlier format, which divided idle cost by month and not by hour.
+const MonthlyIdleFormat = 1
 
 // A Kind is the origin of a line.
 type Kind string

@@ -77,6 +77,22 @@ func (f Fee) Snap() (time.Time, bool) {
 // MinPeriodsPassed reports whether at least MinPeriods ticks have passed at t.
 func (f Fee) MinPeriodsPassed(t time.Time) bool { return f.Ticks(t) >= f.terms.MinPeriods }
 
+// Accrued returns the fee of the tick in progress at t in proportion to the time that has
+// passed, rounded down, and the boundary at which all of it is due.
+func (f Fee) Accrued(t time.Time) (money.Micros, time.Time, error) {
+	n, start := f.Ticks(t), f.grid.activated
+	if n > 0 {
+		start = f.grid.boundary(n)
+	}
+	due := f.Boundary(n + 1)
+	whole, err := f.Amount(t, due)
+	if err != nil || t.Unix() <= start {
+		return 0, due, err
+	}
+	accrued, err := money.FloorDiv(whole.Times(t.Unix()-start), big.NewInt(due.Unix()-start))
+	return accrued, due, err
+}
+
 // A Due is the fee for one span of time.
 type Due struct {
 	Ticks  int64 // Boundaries in the span, including that of the opening tick.

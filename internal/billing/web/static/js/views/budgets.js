@@ -19,7 +19,7 @@ const STATES = new Map([
 export const FORECAST_METHOD =
   'The forecast is the final charges and adjustments, plus the fees still due, plus the average usage of the last 7 days for the rest of the month. ' +
   'Usage is not extrapolated from fewer than 24 final hours, so the forecast of a new Subscription can be below its cost. ' +
-  'Shares of idle cost are added only when the month is closed.';
+  'Shares of idle cost are estimates until the month is closed.';
 
 /** @param {Budget} budget */
 const stateOf = (budget) => STATES.get(budget.state) ?? { name: budget.state, tone: 'muted' };

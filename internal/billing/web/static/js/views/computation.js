@@ -59,7 +59,7 @@ export function idleShares(shares) {
   const cluster = shares.some((s) => s.cluster); // It is hidden in namespace scope.
   return card(
     cardTitle('Share of idle cost'),
-    h('p', { class: 'muted' }, 'The idle cost of the cluster × the own quantity ÷ the larger of the measured and the billed quantity of the cluster.'),
+    h('p', { class: 'muted' }, 'The idle cost of the cluster is divided in proportion to the quantities of everything that ran.'),
     table({
       rows: shares,
       plain: true,

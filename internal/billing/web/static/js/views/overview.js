@@ -57,7 +57,7 @@ async function totals(bill, period) {
         ],
       bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
     await closed,
-    bill.idlePending && notice('Shares of idle cost are not included. They are added when the month is closed.'),
+    bill.estimated && notice('The amounts include an estimate of idle shares. They are booked when the month is closed.'),
     'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. Set one with close --assume-currency.'),
   ];
 }

@@ -1,0 +1,80 @@
+package report
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+)
+
+// A Rerating is a stored re-rating. The Offerings of its Layer have no Terms, which only
+// repricing needs; they are in Prices.
+type Rerating struct {
+	rerating.Layer
+
+	Prices        json.RawMessage // As whatif.Prices encodes them.
+	HasQuantities bool
+}
+
+// Reratings returns those of a month that are in effect, oldest first.
+func (s *Snapshot) Reratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
+	all, err := s.allReratings(ctx, month)
+	if err != nil || len(all) == 0 {
+		return nil, err
+	}
+	undo, err := s.reversals(ctx)
+	return slices.DeleteFunc(all, func(r Rerating) bool { return undo.voids(r.ID) }), err
+}
+
+func (s *Snapshot) allReratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
+	all, err := postgres.All[Rerating](ctx, s.Tx, s.Query("the re-ratings", sqlFile("reratings"), pgx.NamedArgs{"from": month.From, "to": month.To}))
+	for i := range all {
+		r := &all[i]
+		var prices struct {
+			PriceBook *pricing.Prices `json:"priceBook"`
+			Offerings map[string]struct {
+				ShareIdle *bool `json:"shareIdle"`
+			} `json:"offerings"`
+		}
+		if err := json.Unmarshal(r.Prices, &prices); err != nil {
+			return nil, fmt.Errorf("cannot read the prices of re-rating %s: %w", r.ID, err)
+		}
+		if p := prices.PriceBook; p != nil {
+			r.Book = &charge.PriceBook{Currency: p.Currency, Rates: charge.RatesOf(p.Rates)}
+		}
+		r.Offerings = map[string]rerating.Offering{}
+		for name, o := range prices.Offerings {
+			if r.Complete { // It predates re-ratings of shareIdle.
+				o.ShareIdle = nil
+			}
+			r.Offerings[name] = rerating.Offering{ShareIdle: o.ShareIdle}
+		}
+	}
+	return all, err
+}
+
+// reversals maps the ids of re-ratings and idle shares to those of their reversals.
+type reversals map[string]string
+
+func (s *Snapshot) reversals(ctx context.Context) (reversals, error) {
+	const sql = "SELECT DISTINCT reverses, id FROM adjustments WHERE cluster_id = @cluster_id AND reverses IS NOT NULL AND kind IN ('rerate', 'idle')"
+	all := reversals{}
+	return all, postgres.Each(ctx, s.Tx, s.Query("the reversals", sql, nil), func(r *struct{ Reverses, ID string }) error {
+		all[r.Reverses] = r.ID
+		return nil
+	})
+}
+
+// voids reports whether an id is reversed. A reversal can be reversed in turn.
+func (r reversals) voids(id string) bool {
+	reversal, reversed := r[id]
+	return reversed && !r.voids(reversal)
+}

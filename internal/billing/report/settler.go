@@ -1,0 +1,255 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// A Settler reads the inputs of [settlement.Settle] for some Subscriptions. The months that
+// it returns query the Snapshot while they are settled.
+type Settler struct {
+	snapshot *Snapshot
+	uids     []string // Nil selects all.
+	versions map[int64]*bill.Version
+
+	sharing map[int64]bool // By the id of each Offering version that may share: whether it does.
+	books   charge.PriceBooks
+	closes  []closedMonth // Oldest first.
+}
+
+type closedMonth struct {
+	Period        time.Time
+	FormatVersion int
+}
+
+// NewSettler returns nil if none of the Subscriptions in uids can share idle cost, so that
+// their recorded entries are all that they owe. versions is the result of Versions, and
+// proposed names Offerings that would share it after a re-rating.
+func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[int64]*bill.Version, proposed ...string) (*Settler, error) {
+	type offering struct {
+		ID     int64
+		Name   string
+		Shares bool
+	}
+	t, names := &Settler{snapshot: s, uids: uids, versions: versions, sharing: map[int64]bool{}}, map[string]bool{}
+	q := s.Query("the Offerings that share idle cost", sqlFile("sharing_offerings"), pgx.NamedArgs{"proposed": proposed})
+	err := postgres.Each(ctx, s.Tx, q, func(o *offering) error {
+		t.sharing[o.ID], names[o.Name] = o.Shares, true
+		return nil
+	})
+	selected := t.selected()
+	if err != nil || !slices.ContainsFunc(slices.Collect(maps.Values(versions)), func(v *bill.Version) bool {
+		return names[v.Offering] && (selected == nil || selected[v.UID])
+	}) {
+		return nil, err
+	}
+	if t.books, err = postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID); err != nil {
+		return nil, err
+	}
+	t.closes, err = postgres.All[closedMonth](ctx, s.Tx, s.Query("the closed months",
+		"SELECT period, format_version FROM billing_periods WHERE cluster_id = @cluster_id ORDER BY period", nil))
+	return t, err
+}
+
+// SharesIdle reports whether any Offering of the cluster can share idle cost.
+func (s *Snapshot) SharesIdle(ctx context.Context) (bool, error) {
+	return postgres.One[bool](ctx, s.Tx, s.Query("the Offerings that share idle cost",
+		"SELECT EXISTS ("+sqlFile("sharing_offerings")+")", pgx.NamedArgs{"proposed": nil}))
+}
+
+func (t *Settler) selected() map[string]bool {
+	if t.uids == nil {
+		return nil
+	}
+	set := make(map[string]bool, len(t.uids))
+	for _, uid := range t.uids {
+		set[uid] = true
+	}
+	return set
+}
+
+// format returns the statement format of the close that covers a month, or 0 if it is open.
+func (t *Settler) format(month bill.Period) int {
+	if i := slices.IndexFunc(t.closes, func(c closedMonth) bool { return !c.Period.Before(month.From) }); i >= 0 {
+		return t.closes[i].FormatVersion
+	}
+	return 0
+}
+
+func (t *Settler) idleMonth(month bill.Period) postgres.IdleMonth {
+	return postgres.IdleMonth{DB: t.snapshot.Tx, ClusterID: t.snapshot.ClusterID, Month: month}
+}
+
+// Charged returns a month as it was charged, without its re-ratings and booked shares.
+func (t *Settler) Charged(ctx context.Context, month bill.Period) (settlement.Month, error) {
+	hours, err := t.idleMonth(month).Hours(ctx)
+	return t.newMonth(ctx, settlement.Record{Period: month, Hours: hours}), err
+}
+
+func (t *Settler) newMonth(ctx context.Context, record settlement.Record) settlement.Month {
+	return settlement.Month{
+		Record: record, Selected: t.selected(), Changes: map[string][]settlement.Change{},
+		Charges: func(visit func(*settlement.Charge) error) error {
+			var c settlement.Charge
+			return t.idleMonth(record.Period).Charges(ctx, slices.Collect(maps.Keys(t.sharing)), t.uids, func(stored *postgres.IdleCharge) error {
+				c = t.charge(stored)
+				return visit(&c)
+			})
+		},
+	}
+}
+
+// charge leaves the uid and the Offering empty if the Subscription is out of scope.
+func (t *Settler) charge(stored *postgres.IdleCharge) settlement.Charge {
+	c := settlement.Charge{SharesIdle: t.sharing[stored.OfferingVersionID], Usage: idle.Usage{
+		VersionID: stored.VersionID, Start: stored.Start, Meter: stored.Meter, Quantity: stored.Quantity,
+		Charged: rerating.Rate{Currency: stored.Currency},
+	}}
+	if book, recorded := t.books[stored.BookID]; recorded {
+		c.Charged = rerating.RateOf(book, stored.Meter)
+	}
+	if v := t.versions[stored.VersionID]; v != nil {
+		c.UID, c.Offering = v.UID, v.Offering
+	}
+	return c
+}
+
+// Changes converts the quantities of a re-rating.
+func (t *Settler) Changes(quantities []postgres.ReratedQuantity) []settlement.Change {
+	changes := make([]settlement.Change, len(quantities))
+	for i := range quantities {
+		q := &quantities[i]
+		changes[i] = settlement.Change{Charge: t.charge(&q.IdleCharge), Billed: q.Billed, Unbilled: q.Unbilled}
+		changes[i].UID = q.UID
+	}
+	return changes
+}
+
+// Current returns a month as it stands. It returns a *bill.RefusalError if the month is
+// closed and retention has dropped any of its charges.
+func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Month, error) {
+	format := t.format(month)
+	if format != 0 {
+		if err := t.snapshot.RequireBilled(ctx, month); err != nil {
+			return settlement.Month{}, err
+		}
+	}
+	m, err := t.Charged(ctx, month)
+	if err != nil {
+		return m, err
+	}
+	undo, err := t.snapshot.reversals(ctx)
+	if err != nil {
+		return m, err
+	}
+	m.Waived, m.Monthly = undo.voids(idle.ID(month)), format == statement.MonthlyIdleFormat
+	err = t.addHistory(ctx, &m, func(id string) bool { return !undo.voids(id) }, nil)
+	return m, err
+}
+
+// Recorded returns a month as the close of another, or of itself, settled it. Its error is
+// that of Current.
+func (t *Settler) Recorded(ctx context.Context, record settlement.Record, closed bill.Period) (settlement.Month, error) {
+	m := t.newMonth(ctx, record)
+	err := t.snapshot.RequireBilled(ctx, record.Period)
+	if err == nil {
+		err = t.addHistory(ctx, &m, func(id string) bool { return slices.Contains(record.Reratings, id) }, &closed.To)
+	}
+	if err == nil {
+		m.Through, err = t.Cutoffs(ctx, closed)
+	}
+	return m, err
+}
+
+// addHistory adds the re-ratings in effect, and the shares billed before a time if given.
+func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect func(id string) bool, before *time.Time) error {
+	s := t.snapshot
+	all, err := s.allReratings(ctx, m.Period)
+	if err != nil {
+		return err
+	}
+	m.Reratings = []string{}
+	for i := range all {
+		r := &all[i]
+		if !inEffect(r.ID) {
+			continue
+		}
+		m.Reratings, m.Layers = append(m.Reratings, r.ID), append(m.Layers, &r.Layer)
+		if r.HasQuantities {
+			quantities, err := postgres.ReratedQuantities(ctx, s.Tx, s.ClusterID, r.ID)
+			if err != nil {
+				return err
+			}
+			m.Changes[r.ID] = t.Changes(quantities)
+		}
+	}
+	m.Booked, err = postgres.All[settlement.Line](ctx, s.Tx, s.Query("the booked idle shares", sqlFile("booked_shares"),
+		pgx.NamedArgs{"from": m.Period.From, "before": before, "uids": t.uids}))
+	return err
+}
+
+// Cutoffs returns the last hour of each Subscription that the closes through a month billed.
+func (t *Settler) Cutoffs(ctx context.Context, month bill.Period) (map[string]time.Time, error) {
+	const sql = "SELECT subscription_uid::text AS uid, max(last_hour) AS last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period <= @period GROUP BY 1"
+	last := map[string]time.Time{}
+	return last, postgres.Each(ctx, t.snapshot.Tx, t.snapshot.Query("the cut-offs", sql, pgx.NamedArgs{"period": month.From}), func(c *postgres.Cutoff) error {
+		last[c.UID] = c.LastHour
+		return nil
+	})
+}
+
+// Changed returns the closed months that the next close settles again, oldest first: those
+// with late charges, late idle cost or a re-rating since the last close. It cannot settle
+// those in dropped, whose charges retention has deleted.
+func (t *Settler) Changed(ctx context.Context) (months []settlement.Month, dropped []bill.Period, err error) {
+	if len(t.closes) == 0 {
+		return nil, nil, nil
+	}
+	// Any Subscription's late charges change the shares of the others.
+	cluster := Snapshot{Tx: t.snapshot.Tx, ClusterID: t.snapshot.ClusterID}
+	last := bill.MonthOf(t.closes[len(t.closes)-1].Period)
+	starts, err := postgres.All[time.Time](ctx, cluster.Tx, cluster.Query("the changed months", sqlFile("changed_months"), pgx.NamedArgs{"last": last.From}))
+	if err != nil {
+		return nil, nil, err
+	}
+	late, err := cluster.LateHours(ctx, last.To)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, hours := range late {
+		for month := bill.MonthOf(hours.FirstHour); !month.From.After(hours.LastHour); month = bill.MonthOf(month.To) {
+			starts = append(starts, month.From)
+		}
+	}
+	slices.SortFunc(starts, time.Time.Compare)
+	for _, start := range slices.CompactFunc(starts, time.Time.Equal) {
+		m, err := t.Current(ctx, bill.MonthOf(start))
+		if _, refused := errors.AsType[*bill.RefusalError](err); refused {
+			dropped = append(dropped, bill.MonthOf(start))
+			continue
+		} else if err != nil {
+			return nil, nil, err
+		}
+		months = append(months, m)
+	}
+	return months, dropped, nil
+}
+
+// LateHours returns, for each Subscription in scope, the hours before a time in which it
+// has charges that are on no statement yet.
+func (s *Snapshot) LateHours(ctx context.Context, before time.Time) ([]postgres.Cutoff, error) {
+	return postgres.All[postgres.Cutoff](ctx, s.Tx, s.Query("the cut-offs", sqlFile("late_hours"), pgx.NamedArgs{"before": before}))
+}

@@ -1,0 +1,203 @@
+package whatif
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// ReasonUsageChanged refuses a re-rating of charges that the stored usage does not reproduce.
+const ReasonUsageChanged = "UsageChanged"
+
+// A Correction selects the charges that a re-rating applies its prices to.
+type Correction struct {
+	ID           string
+	Month, Hours bill.Period
+	Meters       []meter.Name // Nil for all that Prices name.
+	Prices       Prices
+	Subscription string // As in a Request.
+}
+
+// A Corrected month is one after a Correction and its earlier re-ratings.
+type Corrected struct {
+	// Covered holds the meters and hours that the Correction sets, by Subscription uid.
+	Covered map[string]rerating.Coverage
+
+	// Differences are those between the covered meters' amounts and their charges, for the
+	// whole month. The earlier re-ratings have booked a part of them.
+	Differences []settlement.Line
+
+	// Idle is what the Correction adds to the idle shares of the selected Subscriptions,
+	// and Quantities what later settlements need to know of it.
+	Idle       []settlement.Line
+	Quantities []postgres.ReratedQuantity
+
+	Warnings []string
+}
+
+// Correct applies a Correction on top of the month's re-ratings. It only reads. Its errors
+// are those of Compute. It also refuses to reprice an hour that it cannot reproduce.
+func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, error) {
+	if err := s.RequireBilled(ctx, c.Month); err != nil {
+		return Corrected{}, err
+	}
+	earlier, err := earlierLayers(ctx, s, c.Month)
+	if err != nil {
+		return Corrected{}, err
+	}
+	layer, err := c.Prices.layer()
+	if err != nil {
+		return Corrected{}, err
+	}
+	layer.ID, layer.From, layer.Named, layer.Covered = c.ID, c.Hours.From, c.Meters, map[string]rerating.Coverage{}
+	r, err := newRepricer(ctx, s, Request{Period: c.Month, Prices: c.Prices, Subscription: c.Subscription}, layer)
+	if err != nil {
+		return Corrected{}, err
+	}
+	r.selection = c.Hours
+	if err := r.cover(ctx, c, earlier); err != nil {
+		return Corrected{}, err
+	}
+	if err := r.run(ctx, c.Month, append(slices.Clone(earlier), layer)); err != nil {
+		return Corrected{}, err
+	}
+	if r.kept.charged > 0 {
+		return Corrected{}, bill.Refuse(bill.Blocker{Reason: ReasonUsageChanged, Subject: r.kept.firstCharged, Message: fmt.Sprintf(
+			"The stored usage does not reproduce the charges of %d Subscription-hours. "+
+				"Unless an earlier re-rating covers them, leave them out with --from and --to. Correct the rest with adjust.",
+			r.kept.charged)})
+	}
+	result := Corrected{Covered: layer.Covered, Quantities: r.quantities}
+	if result.Differences, err = r.differences(c.Month); err != nil {
+		return Corrected{}, err
+	}
+	result.Warnings = slices.Concat(c.Prices.review(r.books), r.omissions(), r.severalPrices(result.Differences), overlaps(layer, earlier), r.keptWarning())
+	if r.settler == nil {
+		return result, nil
+	}
+	idle, warnings, err := r.idleDifference(ctx, c.Month)
+	result.Idle, result.Warnings = idle, append(result.Warnings, warnings...)
+	return result, err
+}
+
+func earlierLayers(ctx context.Context, s *report.Snapshot, month bill.Period) ([]*rerating.Layer, error) {
+	stored, err := s.Reratings(ctx, month)
+	if err != nil {
+		return nil, err
+	}
+	layers := make([]*rerating.Layer, len(stored))
+	for i := range stored {
+		var (
+			prices Prices
+			parsed *rerating.Layer
+		)
+		if err = json.Unmarshal(stored[i].Prices, &prices); err == nil {
+			parsed, err = prices.layer()
+		}
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the prices of re-rating %s: %w", stored[i].ID, err)
+		}
+		layers[i] = &stored[i].Layer
+		for name, o := range layers[i].Offerings {
+			o.Terms = parsed.Offerings[name].Terms
+			layers[i].Offerings[name] = o
+		}
+	}
+	return layers, nil
+}
+
+// cover sets which meters and hours of each Subscription the proposal applies to.
+func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.Layer) error {
+	uids := make([]string, len(r.subscriptions))
+	for i, s := range r.subscriptions {
+		uids[i] = s.uid
+	}
+	// A closing fee can be final before the hours that precede it.
+	lastFinal, err := postgres.All[time.Time](ctx, r.snapshot.Tx,
+		r.snapshot.Query("the last final hours", sqlFile("last_final"), pgx.NamedArgs{"uids": uids, "from": c.Month.From, "to": c.Month.To}))
+	if err != nil {
+		return err
+	}
+	for i, s := range r.subscriptions {
+		end := slices.MaxFunc([]time.Time{s.finalEnd, lastFinal[i].Add(hour.Length)}, time.Time.Compare)
+		if s.complete || end.After(c.Hours.To) {
+			end = c.Hours.To
+		}
+		if !end.After(c.Hours.From) || !s.active.ActivatedAt.Before(end) || lastFinal[i].IsZero() && s.endedBy(c.Month.From) {
+			continue
+		}
+		stack := rerating.StackOf(earlier, s.uid)
+		s.sources = slices.DeleteFunc(meter.Sources(), func(source meter.Name) bool {
+			return c.Meters != nil && !slices.Contains(c.Meters, source) || !slices.ContainsFunc(r.offeringsOf(s), func(o *storedOffering) bool {
+				return r.proposal.Sets(source, o.name, o.terms, stack)
+			})
+		})
+		if len(s.sources) > 0 {
+			r.proposal.Covered[s.uid] = rerating.Coverage{End: end, Meters: s.sources}
+		}
+	}
+	return nil
+}
+
+func (r *repricer) differences(month bill.Period) ([]settlement.Line, error) {
+	diff, err := bill.NewDiff(r.before, r.after)
+	var lines []settlement.Line
+	for _, item := range diff.Items {
+		for _, currency := range slices.Sorted(maps.Keys(item.Delta)) {
+			lines = append(lines, settlement.Line{
+				Kind: statement.Rerate, UID: item.Keys[bill.BySubscription], Period: month.String(), Meter: meter.Name(item.Keys[bill.ByMeter]),
+				Currency: currency, Amount: money.Micros(item.Delta[currency]),
+			})
+		}
+	}
+	return lines, err
+}
+
+// overlaps warns about each earlier re-rating that covers some of the same charges.
+func overlaps(layer *rerating.Layer, earlier []*rerating.Layer) (found []string) {
+	for _, e := range earlier {
+		if layer.Overlaps(e) {
+			found = append(found, "this replaces the prices of re-rating "+e.ID+" where both set them")
+		}
+	}
+	return found
+}
+
+// severalPrices warns if the proposal replaces prices that changed within the selected
+// hours, because that also undoes a change that was intended.
+func (r *repricer) severalPrices(changed []settlement.Line) (found []string) {
+	const advice = "; to keep a change that was intended, select other meters with --meter or fewer hours with --from and --to"
+	for _, m := range meter.Sources() {
+		rates := map[rerating.Rate]bool{}
+		for id := range r.booksUsed {
+			rates[rerating.RateOf(r.books[id], m)] = true
+		}
+		if r.proposal.Book != nil && rerating.RateOf(*r.proposal.Book, m).Known && len(rates) > 1 &&
+			slices.ContainsFunc(changed, func(l settlement.Line) bool { return l.Meter == m }) {
+			found = append(found, fmt.Sprintf("%s had %d rates in %s, and all are replaced%s", m, len(rates), r.selection, advice))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.proposal.Offerings)) {
+		used := slices.DeleteFunc(slices.Clone(r.byName[name]), func(o *storedOffering) bool { return len(o.charged) == 0 })
+		if len(changed) > 0 && slices.ContainsFunc(used, func(o *storedOffering) bool { return !reflect.DeepEqual(o.terms, used[0].terms) }) {
+			found = append(found, fmt.Sprintf("the Offering %s had several prices in %s, and all are replaced%s", name, r.selection, advice))
+		}
+	}
+	return found
+}

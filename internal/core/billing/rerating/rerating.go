@@ -1,0 +1,246 @@
+// Package rerating decides which prices apply to an hour after a month's re-ratings.
+//
+// A re-rating is a layer over the prices that were charged. It replaces only the rates and
+// terms that it names, for the Subscriptions, meters and hours that it covers, so later
+// layers leave the rest of earlier ones in effect.
+package rerating
+
+import (
+	"iter"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// A Layer is one re-rating, or the proposal of a what-if.
+type Layer struct {
+	ID        string
+	Book      *charge.PriceBook   // Nil replaces no rate.
+	Offerings map[string]Offering // By NAMESPACE/NAME.
+
+	// From is the first hour. Covered is keyed by Subscription uid; nil covers everything.
+	From    time.Time
+	Covered map[string]Coverage
+
+	// Complete means that the layer voids earlier ones, and that a rate, meter or fee that
+	// its objects omit is not charged. Otherwise only those in Named are removed from an
+	// Offering that omits them.
+	Complete bool
+	Named    []meter.Name
+}
+
+// An Offering holds the replacement for an Offering's pricing.
+type Offering struct {
+	Terms     charge.Terms
+	ShareIdle *bool // Nil keeps the setting.
+}
+
+// A Coverage is the part of one Subscription's charges that a layer applies to.
+type Coverage struct {
+	End    time.Time    `json:"end"`    // The end of the last hour that was final.
+	Meters []meter.Name `json:"meters"` // Includes the fee. Nil covers all.
+}
+
+func (c Coverage) has(source meter.Name) bool {
+	return c.Meters == nil || slices.Contains(c.Meters, source)
+}
+
+// A Rate is a PriceBook's price of one unit, before the margin.
+type Rate struct {
+	Currency string
+	Micros   money.Micros
+	Known    bool // False if there is no rate, or if it was not recorded.
+}
+
+// RateOf returns a PriceBook's rate for a meter.
+func RateOf(book charge.PriceBook, m meter.Name) Rate {
+	micros, known := book.Rates[m]
+	return Rate{Currency: book.Currency, Micros: micros, Known: known}
+}
+
+// Sets reports whether the layer has a rate or terms for a source of an Offering with the
+// stored terms. A meter that only restates what applies already does not count, so that
+// correcting a fee needs no usage data. earlier is the stack without the layer.
+func (l *Layer) Sets(source meter.Name, offering string, stored charge.Terms, earlier Stack) bool {
+	o, replaced := l.Offerings[offering]
+	if source == meter.Subscription {
+		return replaced && l.replaces(o, source)
+	}
+	charged := meterOf(stored, source) != nil || slices.ContainsFunc(earlier, func(e entry) bool {
+		return meterOf(e.Offerings[offering].Terms, source) != nil
+	})
+	if _, rated := l.rate(source); rated && (charged || meterOf(o.Terms, source) != nil) {
+		return true
+	}
+	if !replaced {
+		return false
+	}
+	differs := func(terms charge.Terms, shares *bool) bool {
+		return l.replaces(o, source) && !reflect.DeepEqual(meterOf(terms, source), meterOf(o.Terms, source)) ||
+			charged && meter.Lookup(source).Requestable && o.ShareIdle != nil && shares != nil && *o.ShareIdle != *shares
+	}
+	return differs(stored, &stored.ShareIdle) || slices.ContainsFunc(earlier, func(e entry) bool {
+		before, replaced := e.Offerings[offering]
+		return replaced && e.has(source) && differs(before.Terms, before.ShareIdle)
+	})
+}
+
+// Overlaps reports whether two layers with Covered have a Subscription, meter and hour in common.
+func (l *Layer) Overlaps(other *Layer) bool {
+	for uid, a := range l.Covered {
+		b, both := other.Covered[uid]
+		if both && l.From.Before(b.End) && other.From.Before(a.End) && slices.ContainsFunc(a.Meters, b.has) {
+			return true
+		}
+	}
+	return false
+}
+
+func (l *Layer) rate(m meter.Name) (rate Rate, replaced bool) {
+	if l.Book == nil {
+		return Rate{}, false
+	}
+	rate = RateOf(*l.Book, m)
+	return rate, rate.Known || l.Complete
+}
+
+// replaces reports whether the layer's o replaces the terms of a source.
+func (l *Layer) replaces(o Offering, source meter.Name) bool {
+	return l.Complete || slices.Contains(l.Named, source) || Charges(o.Terms, source)
+}
+
+// Charges reports whether terms have a fee or meter.
+func Charges(terms charge.Terms, source meter.Name) bool {
+	return source == meter.Subscription && terms.Fee != nil || meterOf(terms, source) != nil
+}
+
+func meterOf(terms charge.Terms, name meter.Name) *charge.Meter {
+	if i := slices.IndexFunc(terms.Meters, func(m charge.Meter) bool { return m.Name == name }); i >= 0 {
+		return &terms.Meters[i]
+	}
+	return nil
+}
+
+// A Stack holds the layers that cover one Subscription, oldest first.
+type Stack []entry
+
+type entry struct {
+	*Layer
+	Coverage
+}
+
+func (e entry) covers(hour time.Time) bool {
+	return e.Covered == nil || !hour.Before(e.From) && hour.Before(e.End)
+}
+
+// StackOf returns those of layers, which are oldest first, that cover a Subscription.
+func StackOf(layers []*Layer, uid string) Stack {
+	var s Stack
+	for _, l := range layers {
+		if c, covered := l.Covered[uid]; covered || l.Covered == nil {
+			s = append(s, entry{l, c})
+		}
+	}
+	return s
+}
+
+// at yields the layers that apply to a source in an hour, newest first.
+func (s Stack) at(hour time.Time, source meter.Name) iter.Seq[*Layer] {
+	return func(yield func(*Layer) bool) {
+		for _, e := range slices.Backward(s) {
+			if e.has(source) && e.covers(hour) && (!yield(e.Layer) || e.Complete) {
+				return
+			}
+		}
+	}
+}
+
+// Exact reports whether a layer that is not Complete covers an hour. Such a layer has
+// repriced every hour that it covers.
+func (s Stack) Exact(hour time.Time) bool {
+	return slices.ContainsFunc(s, func(e entry) bool { return !e.Complete && e.covers(hour) })
+}
+
+// Newest returns the last layer that covers any hour of a source, or nil.
+func (s Stack) Newest(source meter.Name) *Layer {
+	for _, e := range slices.Backward(s) {
+		if e.has(source) {
+			return e.Layer
+		}
+	}
+	return nil
+}
+
+// Rate returns the rate that replaces the PriceBook's in an hour, or false if none does.
+func (s Stack) Rate(hour time.Time, m meter.Name) (Rate, bool) {
+	for l := range s.at(hour, m) {
+		if rate, replaced := l.rate(m); replaced {
+			return rate, true
+		}
+	}
+	return Rate{}, false
+}
+
+// SharesIdle reports whether a meter of an Offering with the stored setting shares the idle
+// cost of an hour.
+func (s Stack) SharesIdle(hour time.Time, m meter.Name, offering string, stored bool) bool {
+	for l := range s.at(hour, m) {
+		if shares := l.Offerings[offering].ShareIdle; shares != nil {
+			return *shares
+		}
+	}
+	return stored
+}
+
+// Terms returns the fee and meters of an Offering in an hour. Only sources are replaced.
+// The meters are in the order of [meter.Sources].
+func (s Stack) Terms(hour time.Time, sources []meter.Name, offering string, stored charge.Terms) charge.Terms {
+	terms := charge.Terms{ShareIdle: stored.ShareIdle}
+	for _, source := range meter.Sources() {
+		from := stored
+		for l := range s.at(hour, source) {
+			if o, replaced := l.Offerings[offering]; replaced && l.replaces(o, source) && slices.Contains(sources, source) {
+				from = o.Terms
+				break
+			}
+		}
+		if source == meter.Subscription {
+			terms.Fee, terms.FeeCurrency = from.Fee, from.FeeCurrency
+		} else if m := meterOf(from, source); m != nil {
+			terms.Meters = append(terms.Meters, *m)
+		}
+	}
+	return terms
+}
+
+// Key returns equal strings for stacks and hours to which the same layers apply alike.
+func (s Stack) Key(hour time.Time) string {
+	var key strings.Builder
+	for _, e := range s {
+		if e.covers(hour) {
+			key.WriteString("\n" + e.ID)
+			for _, m := range e.Meters {
+				key.WriteString(" " + string(m))
+			}
+		}
+	}
+	return key.String()
+}
+
+// Boundaries returns, in ascending order, the times at which any layer starts or ends.
+func Boundaries(layers []*Layer) []time.Time {
+	var all []time.Time
+	for _, l := range layers {
+		all = append(all, l.From)
+		for _, c := range l.Covered {
+			all = append(all, c.End)
+		}
+	}
+	slices.SortFunc(all, time.Time.Compare)
+	return slices.CompactFunc(all, time.Time.Equal)
+}
