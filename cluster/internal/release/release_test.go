@@ -90,7 +90,7 @@ func TestConformanceRelease(t *testing.T) {
 		repository := "http://" + host + "/v2/team/provider-finops"
 		for _, manifest := range manifests(t, repository) {
 			layer := manifest.Layers[0].Digest
-			wantText(t, listLayer(t, repository, layer), "provider-finops\nkubectl-finops\n")
+			wantText(t, listLayer(t, repository, layer), "provider-finops\nkubectl-finops\nsolarctl\n")
 			wantText(t, run(t, "tar", "-tf", "provider-finops_1.2.3_image.tar"), layer.Hex)
 		}
 	})

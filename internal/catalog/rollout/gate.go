@@ -31,8 +31,8 @@ type Gate struct {
 	Reader     client.Reader
 	Registries *registries.Pool
 	Preflight  *preflight.Checker
-	// Strict blocks artifacts on unbound hosts. Otherwise they pass unchecked.
-	// It also makes the faults of rendered images block instead of warn.
+	// Strict blocks artifacts on unbound hosts, and rendered images that fail the check.
+	// Otherwise the former pass unchecked and the latter draw a warning.
 	Strict bool
 }
 

@@ -46,7 +46,7 @@ func (c *catalogFlags) bind(set *flag.FlagSet) {
 	set.DurationVar(&o.GCGrace, "gc-grace", o.GCGrace, "catalog: how long a discovered version that left its registry must be unused before it is deleted")
 	set.StringVar(&c.consumerNames, "consumer-names", consumersSameNamespace, "catalog: which consumers a ComponentVersion's status names: same-namespace, or all, which reveals those in other namespaces")
 
-	set.BoolVar(&o.RegistryBindingStrict, "registry-binding-strict", o.RegistryBindingStrict, "catalog: block a Release whose artifacts are in a registry that is not bound to the Target")
+	set.BoolVar(&o.RegistryBindingStrict, "registry-binding-strict", o.RegistryBindingStrict, "catalog: block a Release whose artifacts are in a registry that is not bound to the Target, or whose images fail the check")
 	set.DurationVar(&o.PruneDelay, "prune-delay", o.PruneDelay, "catalog: how long an unused dependency stays in a Target's index")
 	set.DurationVar(&o.PublishGrace, "publish-grace", o.PublishGrace, "catalog: how long a Target waits for a Release to render before it publishes without it")
 	set.DurationVar(&o.WithdrawTimeout, "withdraw-timeout", o.WithdrawTimeout, "catalog: how long the deletion of a Release waits for its removal from every index")
