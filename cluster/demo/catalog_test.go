@@ -1,12 +1,16 @@
 package demo
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/provider-finops/provider-finops/cluster/control"
 )
 
 func catalogOptions(t *testing.T) Options {
@@ -46,9 +50,26 @@ func TestConformanceCatalogGuide(t *testing.T) {
 				return fmt.Errorf("the output lacks:\n%s", block[2])
 			}
 		}
-		return nil
+		return reconfigure(t.Context(), d)
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// reconfigure does what "harness controller" does in an attached shell.
+func reconfigure(ctx context.Context, d *catalogDemo) error {
+	if err := d.Publish(); err != nil {
+		return err
+	}
+	var server string
+	for _, variable := range d.Environment() {
+		if value, ok := strings.CutPrefix(variable, control.Variable+"="); ok {
+			server = value
+		}
+	}
+	if control.Configure(ctx, server, []string{"--no-such-flag"}) == nil {
+		return errors.New("the catalog did not get the flag")
+	}
+	return control.Configure(ctx, server, []string{"--settle=1s"})
 }
