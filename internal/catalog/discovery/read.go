@@ -201,10 +201,7 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 			}
 		}
 		if err == nil {
-			chart.Values, err = values.Render(string(text), values.Data{OCIResources: localImages(e, s.options.Options), Component: *descriptor})
-		}
-		if err == nil && key == e.Entrypoint.Resource {
-			err = values.CheckOutput(chart.Values)
+			chart.Values, err = runTemplate(string(text), values.Data{OCIResources: localImages(e, s.options.Options), Component: *descriptor}, key == e.Entrypoint.Resource)
 		}
 		if err != nil {
 			e.MarkUnrenderable(problem.New(problem.InvalidValuesTemplate, "resource %s: %v", chart.ValuesTemplate, err))
@@ -213,6 +210,39 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 		e.Resources[key] = chart
 	}
 	return nil
+}
+
+// awaitsDigests is recorded as the output of a template that needs an unknown digest.
+const awaitsDigests = "# Rendered for each Target, once the digests of the images are known.\n"
+
+// runTemplate returns the output of a values template, which must be a mapping if its chart
+// is deployed. A failure does not count if the digests of absent images would prevent it.
+func runTemplate(text string, data values.Data, deployed bool) (string, error) {
+	run := func() (string, error) {
+		output, err := values.Render(text, data)
+		if err == nil && deployed {
+			err = values.CheckOutput(output)
+		}
+		return output, err
+	}
+	output, err := run()
+	if err == nil {
+		return output, nil
+	}
+	unknown := false
+	for key, image := range data.OCIResources {
+		if image.Digest == "" {
+			image.Digest = ocm.Blob{Data: []byte(key)}.Describe().Digest.String()
+			data.OCIResources[key], unknown = image, true
+		}
+	}
+	if unknown {
+		_, err = run()
+	}
+	if err != nil {
+		return "", err
+	}
+	return awaitsDigests, nil
 }
 
 // localImages returns the OCI resources. Hosts that the registry mirrors (its aliases)

@@ -299,6 +299,11 @@ func TestResourcesAndValues(t *testing.T) {
 	check.Equal(t, f.last.Changed[0].Unrenderable, problem.InvalidValuesTemplate)
 	f.scan("InvalidValuesTemplate app:v1")
 
+	text = `a: {{(split ":" .OCIResources.foreign.Digest)._1}}` // The gate supplies this digest.
+	push(0)
+	f.scan("app:v1")
+	check.Equal(t, f.last.Changed[0].Resources["chart"].Values, awaitsDigests)
+
 	text = "a: 1\na: 2"
 	push(0)
 	f.scan("app:v1", "InvalidValuesTemplate app:v1")
