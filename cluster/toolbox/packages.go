@@ -28,6 +28,7 @@ var prebuilts = map[string]prebuilt{
 	"docker-registry": {programs: []string{"docker-registry"}, debian: []string{"docker-registry"}},
 	"duckdb":          {programs: []string{"duckdb"}, conda: []string{"duckdb-cli==1.4.3"}},
 	"helm":            {programs: []string{"helm"}, conda: []string{"kubernetes-helm==3.19.0"}},
+	"helm-4":          {programs: []string{"helm"}, conda: []string{"kubernetes-helm==4.2.0"}},
 	"kubernetes-1.30": {programs: ControlPlane, conda: []string{"kubernetes-server==1.30.3", "kubernetes-client==1.30.3", "etcd==3.4.16"}},
 	"pgbouncer":       {programs: []string{"pgbouncer"}, debian: []string{"pgbouncer"}},
 	"promtool":        {programs: []string{"promtool"}, debian: []string{"prometheus"}},

@@ -1,0 +1,2 @@
+registry: upstream.example
+greeting: from-chart
