@@ -46,7 +46,9 @@ func TestConformanceDescriptors(t *testing.T) {
 	check.Equal(t, len(digests), 3)
 	for component, digest := range digests {
 		check.Equal(t, byComponent[component].ManifestDigest, digest)
-		check.Equal(t, byComponent[component].Warnings, nil)
+		for _, warning := range byComponent[component].Warnings { // They have resources that cannot be installed.
+			check.Equal(t, warning.Reason, problem.ResourceNotDeployed)
+		}
 	}
 	check.Equal(t, byComponent["github.com/leaf"].Resources["mychart"].Access, entry.LocalBlob)
 	check.Equal(t, byComponent["example.com/landscaper-component"].Resources["blueprint"].Access, entry.External)
@@ -56,7 +58,7 @@ func TestConformanceDescriptors(t *testing.T) {
 	for _, p := range f.last.Problems {
 		reasons[p.Reason] = true
 	}
-	check.Equal(t, reasons, map[problem.Reason]bool{problem.BlobMissing: true, problem.AmbiguousEntrypoint: true})
+	check.Equal(t, reasons, map[problem.Reason]bool{problem.BlobMissing: true, problem.AmbiguousEntrypoint: true, problem.ResourceNotDeployed: true})
 	checkLocks(t, f.last.Changed)
 }
 
