@@ -6,12 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
-
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A line is one item of a statement, the invoice of a namespace for a closed month.

@@ -7,12 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
-
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
 )
 
 // A Query selects the entries of a bill: charges, which count in their hour, and

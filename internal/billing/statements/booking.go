@@ -146,8 +146,9 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 		a.Namespace, a.Name = versions[a.VersionID].Namespace, versions[a.VersionID].Name
 	}
 	slices.SortFunc(rows, func(x, y statement.Adjustment) int {
-		return cmp.Or(cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name), cmp.Compare(x.UID, y.UID),
-			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency), cmp.Compare(y.Kind, x.Kind))
+		return cmp.Or(cmp.Compare(y.Kind, x.Kind), // Idle shares come last.
+			cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name), cmp.Compare(x.UID, y.UID),
+			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency))
 	})
 	return nil
 }

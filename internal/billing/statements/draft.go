@@ -5,11 +5,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 

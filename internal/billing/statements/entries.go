@@ -3,10 +3,9 @@ package statements
 import (
 	"context"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 

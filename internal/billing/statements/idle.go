@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -16,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 

@@ -8,16 +8,15 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 

@@ -8,11 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -18,6 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 )
 
 // A side selects the original or the proposed prices.

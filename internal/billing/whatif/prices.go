@@ -8,17 +8,16 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	strictjson "sigs.k8s.io/json"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 )
 

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -18,6 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 )
 
 // A repricer recomputes stored charges at proposed prices, for one Compute call. As a

@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // newRerateCommand returns "kubectl finops rerate". Final charges are immutable, so it

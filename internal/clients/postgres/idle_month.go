@@ -6,12 +6,11 @@ import (
 	"math/big"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )

@@ -54,7 +54,8 @@ func AddRerating(ctx context.Context, tx pgx.Tx, clusterID string, r Rerating, n
 	rows := make([][]any, len(r.Quantities))
 	for i, q := range r.Quantities {
 		rows[i] = []any{
-			clusterID, r.ID, binaryUID(q.UID), q.VersionID, q.OfferingVersionID, pgtype.Int8{Int64: q.BookID, Valid: q.BookID != 0},
+			clusterID, r.ID, binaryUID(q.UID), q.VersionID, q.OfferingVersionID,
+			pgtype.Int8{Int64: q.BookID, Valid: q.BookID != 0},
 			q.Start, string(q.Meter), scaled(q.Quantity), scaled(q.Billed), scaled(q.Unbilled),
 		}
 	}

@@ -7,13 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 

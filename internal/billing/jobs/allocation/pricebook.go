@@ -8,13 +8,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
-
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )

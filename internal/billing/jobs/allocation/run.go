@@ -7,8 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
-
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -16,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 )
 
 // progressEvery is the number of hours between progress logs while a run catches up on

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
@@ -15,8 +16,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
-
-	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
 // A lastDay is a cluster in the last 20 hours of January, whose hours count from 0. Each
