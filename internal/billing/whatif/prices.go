@@ -33,7 +33,7 @@ type Prices struct {
 }
 
 // Names reports whether the prices can set a fee or meter: by a rate, or by an Offering.
-func (p Prices) Names(source meter.Name) bool {
+func (p *Prices) Names(source meter.Name) bool {
 	if len(p.Offerings) > 0 || p.PriceBook == nil {
 		return len(p.Offerings) > 0
 	}
@@ -42,7 +42,7 @@ func (p Prices) Names(source meter.Name) bool {
 }
 
 // layer returns the prices as a layer that covers everything.
-func (p Prices) layer() (*rerating.Layer, error) {
+func (p *Prices) layer() (*rerating.Layer, error) {
 	l := &rerating.Layer{Offerings: map[string]rerating.Offering{}}
 	if p.PriceBook != nil {
 		l.Book = &charge.PriceBook{Currency: p.PriceBook.Currency, Rates: charge.RatesOf(p.PriceBook.Rates)}

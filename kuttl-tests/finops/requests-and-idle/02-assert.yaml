@@ -17,20 +17,21 @@ commands:
          WHERE finalized AND window_start = '2031-03-31T22:00:00Z' ORDER BY 1, 2" | tr '\n' ';')
       want='etl|cpuHour|10885;gpu|gpuHour|1800000;max|cpuHour|41048;request|cpuHour|37200;request|ramGbHour|5250;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # The four hours have 4 x 0.48252 of idle CPU cost, and the cluster used 3.40457 +
-  # 2.82564 + 3.30243 + 3.08057 core-hours. etl used 0.17558 + 0.11589 of them; its run in
-  # hour 20 preceded the activation. No margin applies:
+  # etl ran in hours 22 and 23, each with 0.48252 of idle CPU cost; its run in hour 20
+  # preceded the activation. The cluster used 3.30243 and 3.08057 core-hours. In the divisor,
+  # what request and max are billed replaces the usage of web. No margin applies:
   #
-  #   1930080 x 0.29147 / 12.61321 = 44600.89
+  #   482520 x 0.17558 / (3.30243 - 0.9618 + 1.2 + 1.32414) = 17415.18
+  #   482520 x 0.11589 / (3.08057 - 0.88069 + 1.2 + 1.2883) = 11927.71
   - script: |
       set -eu
       got=$(kubectl finops statements --database --period 2031-03 -o csv | grep -F ,idle, | cut -d, -f9,12-16)
-      want='etl,idle,cpuHour,idle:2031-03,catalogue/shared,0.044600'
+      want='etl,idle,cpuHour,idle:2031-03,catalogue/shared,0.029342'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-      kubectl finops close --database --period 2031-03 | grep -E '^cpuHour +12\.61321 .* 1\.930080 EUR +0\.044600 EUR$'
+      kubectl finops close --database --period 2031-03 | grep -E '^cpuHour +6\.383 .* 0\.965040 EUR +0\.029342 EUR$'
   - script: |
       set -eu
       "$PROVIDER" verify
-      "$PROVIDER" explain acme/etl 2031-03 | grep -F '0.0446 EUR = 1.93008 EUR x 0.29147 / the larger of 12.61321 measured'
+      "$PROVIDER" explain acme/etl 2031-03 | grep -F '0.029342 EUR for 0.29147; the cluster had 0.96504 EUR idle, 6.383 measured'
       kubectl finops explain --database acme/max 2031-03-31T22 | grep -E 'k8x2p/istio-proxy +3600 +0\.1442 +0\.1 +0\.1442 '
       kubectl finops export --database --period 2031-03 | grep -Fq 'cpuHour of catalogue/max, basis Max'

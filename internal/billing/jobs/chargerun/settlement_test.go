@@ -82,7 +82,7 @@ func (d *lastDay) hours(from, to int, currency string, cpu, memory, idleCores in
 	d.exec("INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, row_count, updated_at) SELECT 'synthetic', $3, h, 'final', 1, h FROM "+hours,
 		first, last, aggregation)
 	d.exec(`INSERT INTO idle_hours (cluster_id, hour, updated_at, meter, amount_micros, rate_micros, currency)
-		SELECT 'synthetic', h, h, 'cpuHour', $3, $4, $5 FROM `+hours, first, last, idleCores*cpu, cpu, currency)
+		SELECT 'synthetic', h, $1, 'cpuHour', $3, $4, $5 FROM `+hours, first, last, idleCores*cpu, cpu, currency)
 }
 
 func (d *lastDay) charge(until int) {

@@ -58,8 +58,8 @@ func TestDivision(t *testing.T) {
 		}
 		pools, err := d.Pools()
 		got := strings.Repeat("missing", len(d.Missing()))
-		for _, s := range d.Shares() {
-			got += fmt.Sprintf("%d %s of %d", s.Amount, s.Currency, pools[0].Idle)
+		if shares := d.Shares(); len(shares) > 0 {
+			got += fmt.Sprintf("%d %s of %d", shares[0].Amount, shares[0].Currency, pools[0].Idle)
 		}
 		if got != tc.want || err != nil {
 			t.Errorf("%s: got %q and error %v, want %q", name, got, err, tc.want)
