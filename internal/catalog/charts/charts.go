@@ -14,18 +14,21 @@ import (
 	"path/filepath"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/utils/lru"
 
 	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 )
 
 // Command is the only argument of the child. Its number changes with the protocol.
-const Command = "__inspect-chart-1"
+const Command = "__inspect-chart-2"
 
 const (
 	timeLimit = 30 * time.Second
 	// cachedReports is enough for the charts of one rollout, which all Targets share.
 	cachedReports = 256
+	// timeoutTTL keeps an endless chart from occupying the only child once for each Target.
+	timeoutTTL = 5 * time.Minute
 )
 
 // An Inspector is an images.Inspector that can be canceled.
@@ -36,15 +39,16 @@ var ErrTimeout = errors.New("the chart's templates exceed the time limit")
 
 // A Runner runs one child at a time and caches the reports. It is safe for concurrent use.
 type Runner struct {
-	program func() (string, error)
-	timeout time.Duration
-	slot    chan struct{}
-	reports *lru.Cache
+	program  func() (string, error)
+	timeout  time.Duration
+	slot     chan struct{}
+	reports  *lru.Cache
+	timeouts *cache.Expiring
 }
 
 // NewRunner returns a Runner for the program at the path that a function returns.
 func NewRunner(program func() (string, error)) *Runner {
-	return &Runner{program: program, timeout: timeLimit, slot: make(chan struct{}, 1), reports: lru.New(cachedReports)}
+	return &Runner{program: program, timeout: timeLimit, slot: make(chan struct{}, 1), reports: lru.New(cachedReports), timeouts: cache.NewExpiring()}
 }
 
 // Solarctl returns the path of solarctl: beside the running program, or else on PATH.
@@ -63,8 +67,13 @@ func Solarctl() (string, error) {
 
 // Inspect implements Inspector.
 func (r *Runner) Inspect(ctx context.Context, chart images.Chart) (report images.Report, err error) {
-	key := sha256.Sum256(fmt.Appendf(nil, "%x %q %q %#v", sha256.Sum256(chart.Archive), chart.ReleaseName, chart.Values, chart.Declared))
+	// The declared images can differ between Targets, but the templates do not see them.
+	input := sha256.Sum256(fmt.Appendf(nil, "%x %q %q %q", sha256.Sum256(chart.Archive), chart.Digest, chart.ReleaseName, chart.Values))
+	key := sha256.Sum256(fmt.Appendf(nil, "%x %#v", input, chart.Declared))
 	if _, ok := r.reports.Get(key); !ok {
+		if err := r.timedOut(input); err != nil {
+			return report, err
+		}
 		select {
 		case r.slot <- struct{}{}:
 			defer func() { <-r.slot }()
@@ -75,7 +84,13 @@ func (r *Runner) Inspect(ctx context.Context, chart images.Chart) (report images
 	cached, _ := r.reports.Get(key) // It may have arrived during the wait.
 	response, ok := cached.([]byte)
 	if !ok {
-		if response, err = r.run(ctx, chart); err != nil {
+		if err := r.timedOut(input); err != nil {
+			return report, err
+		}
+		if response, err = r.run(ctx, chart); errors.Is(err, ErrTimeout) {
+			r.timeouts.Set(input, err, timeoutTTL)
+		}
+		if err != nil {
 			return report, err
 		}
 	}
@@ -84,6 +99,13 @@ func (r *Runner) Inspect(ctx context.Context, chart images.Chart) (report images
 	}
 	r.reports.Add(key, response)
 	return report, nil
+}
+
+// timedOut returns the error of a recent timeout, or nil.
+func (r *Runner) timedOut(input [sha256.Size]byte) error {
+	cached, _ := r.timeouts.Get(input)
+	err, _ := cached.(error)
+	return err
 }
 
 func (r *Runner) run(ctx context.Context, chart images.Chart) ([]byte, error) {

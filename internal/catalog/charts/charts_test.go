@@ -14,6 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/cache"
+	clocktesting "k8s.io/utils/clock/testing"
+
 	"github.com/provider-finops/provider-finops/internal/catalog/charts/engine"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
@@ -114,12 +117,63 @@ func TestArchiveBombInASubchart(t *testing.T) {
 }
 
 func TestEndlessTemplateIsStopped(t *testing.T) {
-	r := NewRunner(os.Executable)
-	r.timeout = 300 * time.Millisecond
-	_, err := r.Inspect(t.Context(), chartOf(t, map[string]string{"templates/a.yaml": "{{ range 9000000000000000 }}{{ end }}"}))
-	if !errors.Is(err, ErrTimeout) {
-		t.Errorf("got %v", err)
+	starts, clock := 0, clocktesting.NewFakeClock(time.Unix(1, 0))
+	r := NewRunner(func() (string, error) {
+		starts++
+		return os.Executable()
+	})
+	r.timeout, r.timeouts = 300*time.Millisecond, cache.NewExpiringWithClock(clock)
+	chart := chartOf(t, map[string]string{"templates/a.yaml": "{{ range 9000000000000000 }}{{ end }}"})
+	for i, want := range []int{1, 1, 2} {
+		chart.Declared = images.Set{{Mirror: fmt.Sprint("site", i)}}
+		_, err := r.Inspect(t.Context(), chart)
+		check.Equal(t, []any{errors.Is(err, ErrTimeout), starts}, []any{true, want})
+		clock.Step(3 * time.Minute)
 	}
+}
+
+func TestChartVersionHasTheDigest(t *testing.T) {
+	chart := chartOf(t, map[string]string{"templates/a.yaml": pod("a", "", "up.example/app:{{ .Chart.Version }}")})
+	chart.Digest = "sha256:" + strings.Repeat("0123456789abcdef", 4)
+	report, err := engine.Inspect(chart)
+	check.OK(t, err)
+	faults, _ := images.Set{{Host: "up.example", Repository: "app", Tag: "1.0.0", Mirror: "up.example"}}.Verify(report)
+	if len(faults) != 1 || !strings.Contains(faults[0].Message, `app:1.0.0+0123456789ab" has the digest`) || !strings.Contains(faults[0].Message, ".Chart.AppVersion") {
+		t.Errorf("got %+v", faults)
+	}
+}
+
+func TestErrorsQuoteNoValues(t *testing.T) {
+	for _, c := range [][2]string{
+		{`{{ tpl .Values.a . }}`, `hunter2 {{ .Values.b.c }}`},
+		{`{{ tpl .Values.a . }}`, `x{{hunter2}}`},
+		{`{{ if .Release.IsUpgrade }}{{ tpl .Values.a . }}{{ end }}`, `hunter2 {{`},
+		{`{{ if .Capabilities.APIVersions.Has "a/v1" }}{{ tpl .Values.a . }}{{ end }}`, `hunter2 {{`},
+		{`{{ range .Values.a }}{{ end }}`, `hunter2`},
+		{`{{ fail (print "bad password " .Values.a) }}`, `hunter2`},
+		{`a: {{ .Values.a }}`, `*hunter2`},
+		{`a: {{ .Values.a }}`, `{{hunter2}}`},
+	} {
+		report, err := engine.Inspect(chartOf(t, map[string]string{"templates/a.yaml": c[0]}, fmt.Sprintf("a: %q", c[1])))
+		check.OK(t, err)
+		if text := fmt.Sprint(report); strings.Contains(text, "hunter2") || !strings.Contains(text, "templates/a.yaml") {
+			t.Errorf("%q: got %s", c, text)
+		}
+	}
+}
+
+func TestChartThatNeedsSomeAPIs(t *testing.T) {
+	has := func(api string) string { return `(.Capabilities.APIVersions.Has "` + api + `")` }
+	report, err := engine.Inspect(chartOf(t, map[string]string{
+		"templates/a.yaml": "{{ if not " + has("a/v1") + `}}{{ fail "no a" }}{{ end }}`,
+		"templates/b.yaml": pod("b", "", "{{ if "+has("b/v1")+" }}special{{ else }}ordinary{{ end }}"),
+		"templates/c.yaml": "{{ if not " + has("c/v1") + `}}{{ fail "no c" }}{{ end }}`,
+	}))
+	check.OK(t, err)
+	check.Equal(t, report, images.Report{Uses: []images.Use{
+		{Object: "Pod b", Container: "container c", Image: "ordinary", Pulls: "ordinary"},
+		{Object: "Pod b", Container: "container c", Image: "special", Pulls: "special", Optional: true},
+	}})
 }
 
 func TestReportsAreCachedAndFailuresAreNot(t *testing.T) {

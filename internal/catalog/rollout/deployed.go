@@ -3,12 +3,20 @@ package rollout
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/catalog/objects"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/gate"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/render"
 )
 
@@ -85,6 +93,54 @@ func (g *Gate) namedAlike(ctx context.Context, target *v1alpha1.Target, planned 
 	return "", nil
 }
 
+// keepRedirects blocks a node if an image that its published artifact pulls from the mirror
+// is now missing. Rendered under an exception, it would roll the pods to the outside image.
+func (g *Gate) keepRedirects(ctx context.Context, request objects.TaskRequest, planned v1alpha1.PlanNode, n *Node) error {
+	p := deployed(request.Target, planned)
+	if p == nil || p.Version != planned.Version || p.ManifestDigest != planned.ManifestDigest ||
+		!slices.ContainsFunc(request.Images, func(d images.Declared) bool { return d.Missing }) {
+		return nil
+	}
+	task, err := g.taskOf(ctx, request.Target, p.ArtifactDigest)
+	if task == nil {
+		return err
+	}
+	var in render.Input
+	if err := json.Unmarshal(task.Spec.Input.Raw, &in); err != nil {
+		return fmt.Errorf("invalid input of RenderTask %s: %w", task.Name, err)
+	}
+	report := reportOf(task)
+	// A values template can put an image where the report does not list it.
+	unlisted := task.Status.Images == nil || report.Error != "" || in.Helm.Templated || in.Helm.ValuesTemplate != ""
+	for _, old := range locatedImages(in, request.Version) {
+		missing := slices.ContainsFunc(request.Images, func(d images.Declared) bool { return d.Resource == old.Resource && d.Missing })
+		if missing && !old.Missing && (unlisted || slices.ContainsFunc(report.Uses, func(u images.Use) bool { return old.Serves(u.Pulls) })) {
+			n.blockf(gate.ArtifactMissing, "resource %s: %s is deployed, so no exception applies, but it is in no Registry that is bound to the Target; "+
+				"transfer it again or restore the RegistryBinding", old.Resource, old.Location())
+		}
+	}
+	return nil
+}
+
+// locatedImages returns the declared images of an input. One of the first renderer has only
+// their locations, which its version completes.
+func locatedImages(in render.Input, cv *v1alpha1.ComponentVersion) (set images.Set) {
+	if in.Renderer != render.FirstRenderer {
+		return in.Declared
+	}
+	_, own := ownRepository(cv)
+	for _, name := range slices.Sorted(maps.Keys(in.Images)) {
+		source, invalid := imageOf(cv.Spec.Resources[name])
+		if at, err := ocm.ParseImage("oci://" + in.Images[name]); err == nil && invalid == nil {
+			set = append(set, images.Declared{
+				Resource: name, Host: source.Host, Repository: source.Repository, Tag: source.Tag, Digest: at.Digest,
+				Mirror: at.Host, Copy: source.Host == at.Host, Prefix: own.SubPath,
+			})
+		}
+	}
+	return set
+}
+
 // keepFirstRenderer makes n the published artifact of the first renderer, and reports
 // whether it did. That artifact stays until its input changes, so that an upgrade of the
 // provider rolls nothing. Its faults are reported, but do not withhold it from the index.
@@ -112,9 +168,21 @@ func (g *Gate) keepFirstRenderer(ctx context.Context, request objects.TaskReques
 			old.faults[i].Message = fmt.Sprintf("an earlier release of the provider rendered it; annotate the Release with %s=true to replace the artifact: %s", v1alpha1.AnnotationRenderAgain, f.Message)
 		}
 	}
+	n.Unchecked = whyUnverified(&old)
 	n.faults, n.Warnings = append(n.faults, old.faults...), append(n.Warnings, old.Warnings...)
 	n.Desired, n.Task, n.Failure, n.ReleaseName = old.Desired, old.Task, old.Failure, ""
 	return true, nil
+}
+
+// whyUnverified returns the error that keeps a task from listing its images, if any.
+func whyUnverified(n *Node) string {
+	if !n.Unverified() {
+		return ""
+	}
+	if c := meta.FindStatusCondition(n.Task.Status.Conditions, v1alpha1.TypeSynced); c != nil && c.Status == metav1.ConditionFalse {
+		return gate.Truncate("the images were not checked: " + c.Message)
+	}
+	return ""
 }
 
 // mayProduce reports whether the desired task has, or can have, an artifact. After a
@@ -123,14 +191,20 @@ func (g *Gate) mayProduce(ctx context.Context, target *v1alpha1.Target, n *Node,
 	if n.Digest() != "" {
 		return n.Digest() == digest, nil
 	}
+	task, err := g.taskOf(ctx, target, digest)
+	return err == nil && (task == nil || task.Spec.InputHash == n.Desired.Spec.InputHash), err
+}
+
+// taskOf returns the task that rendered an artifact, or nil.
+func (g *Gate) taskOf(ctx context.Context, target *v1alpha1.Target, digest string) (found *v1alpha1.RenderTask, _ error) {
 	var tasks v1alpha1.RenderTaskList
 	if err := ListBy(ctx, g.Reader, &tasks, objects.IndexTarget, objects.Ref(target).String()); err != nil {
-		return false, err
+		return nil, err
 	}
 	for i := range tasks.Items {
 		if task := &tasks.Items[i]; task.Namespace == target.Namespace && task.Status.Artifact != nil && task.Status.Artifact.Digest == digest {
-			return task.Spec.InputHash == n.Desired.Spec.InputHash, nil
+			found = task
 		}
 	}
-	return true, nil
+	return found, nil
 }

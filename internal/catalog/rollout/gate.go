@@ -57,6 +57,8 @@ type Node struct {
 	Renderer, ReleaseName string
 	// Warnings do not block the node.
 	Warnings []string
+	// Unchecked says why the images of a published artifact cannot be listed.
+	Unchecked string
 
 	// faults are problems of images, to which each Release applies its own exceptions.
 	// withheld is true if they keep the artifact from being published.
@@ -160,6 +162,9 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 
 // observeTask finds the task of a complete input and checks the images that it rendered.
 func (g *Gate) observeTask(ctx context.Context, request objects.TaskRequest, planned v1alpha1.PlanNode, n *Node) error {
+	if err := g.keepRedirects(ctx, request, planned, n); err != nil || len(n.Findings) > 0 {
+		return err
+	}
 	if kept, err := g.keepFirstRenderer(ctx, request, planned, n); kept || err != nil {
 		return err
 	}

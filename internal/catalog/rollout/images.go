@@ -29,6 +29,10 @@ func (n *Node) Unverified() bool { return n.Digest() != "" && n.Task.Status.Imag
 // verify records the faults of the rendered images.
 func (g *Gate) verify(n *Node, declared images.Set, report images.Report) {
 	faults, warnings := declared.Verify(report)
+	if i := slices.IndexFunc(report.Uses, func(u images.Use) bool { return u.Hook && u.Pulls != u.Image }); i >= 0 {
+		n.Warnings = append(n.Warnings, report.Uses[i].String()+" is in a hook, so the HelmRelease has postRenderStrategy, which Flux before 2.9 rejects; "+
+			"for an older Flux, set the image with a values template or spec.values")
+	}
 	for _, f := range faults {
 		if !g.Strict && f.Reason != gate.ArtifactMissing {
 			warnings = append(warnings, f.Message)

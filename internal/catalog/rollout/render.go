@@ -64,6 +64,15 @@ func (r Renderer) Render(ctx context.Context, target *v1alpha1.Target, version c
 			return s.template(ctx)
 		},
 	}
+	if in.Renderer == render.FirstRenderer {
+		cv, err := Find[v1alpha1.ComponentVersion](ctx, r.Reader, version)
+		if err != nil {
+			return nil, problem.From(err)
+		}
+		if cv != nil {
+			from.Declared = locatedImages(in, cv)
+		}
+	}
 	var timeout error
 	if r.Charts != nil {
 		from.Inspect = func(chart images.Chart) (images.Report, error) {

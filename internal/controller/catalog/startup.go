@@ -47,7 +47,7 @@ type startup struct {
 	options options.Options
 
 	discovery *discovery.DiscoveryClient
-	missing   []string // Kinds that were not served at the last check.
+	missing   []string // Kinds or fields that were not served at the last check.
 }
 
 func (s *startup) register(ctx context.Context) (err error) {
@@ -112,6 +112,9 @@ func (s *startup) onlyFatal(err error) error {
 // discovery listed may be those of another server.
 func (s *startup) check(ctx context.Context) error {
 	missing, discoveryErr := s.unserved(ctx)
+	if discoveryErr == nil && len(missing) == 0 {
+		missing, discoveryErr = missingFields(ctx, s.discovery.RESTClient())
+	}
 	if err := checkAPIService(ctx, s.discovery.RESTClient()); err != nil {
 		return err
 	}
@@ -119,7 +122,7 @@ func (s *startup) check(ctx context.Context) error {
 		return discoveryErr
 	}
 	if len(missing) > 0 && !slices.Equal(missing, s.missing) {
-		s.options.Logger.Info("the controllers wait until all catalog kinds are served: apply or activate their CRDs", "missing", missing)
+		s.options.Logger.Info("the controllers wait until all catalog kinds are served: apply or activate their CRDs of this release", "missing", missing)
 	}
 	s.missing = missing
 

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Masterminds/semver/v3"
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
@@ -35,7 +36,7 @@ var (
 func Inspect(c images.Chart) (images.Report, error) {
 	s := &scan{Chart: c}
 	if err := s.run(); err != nil {
-		s.report.Error = fmt.Sprintf("%.1024s", err)
+		s.report.Error = fmt.Sprintf("%.1024s", s.redact(err))
 	}
 	return s.report, nil
 }
@@ -60,8 +61,10 @@ func (s *scan) run() error {
 	var base variant
 	err := s.collect(base)
 	if err != nil && len(s.apis) > 0 { // The chart may insist on an API, such as that of a dependency.
-		base.apis = s.apis
-		err = s.collect(base)
+		if err = s.try(s.apis); err == nil {
+			s.report, base.apis = images.Report{}, s.required(nil, s.apis)
+			err = s.collect(base)
+		}
 	}
 	if err != nil {
 		return err
@@ -69,21 +72,59 @@ func (s *scan) run() error {
 	if s.upgrades {
 		// Charts that look up their generated passwords fail here, but not in a cluster.
 		if err := s.collect(variant{upgrade: true, apis: base.apis}); err != nil {
-			s.report.Warnf("images that only an upgrade uses were not checked: %.300s", err)
+			s.report.Warnf("images that only an upgrade uses were not checked: %.300s", s.redact(err))
 		}
 	}
 	if len(base.apis) < len(s.apis) {
 		if err := s.collect(variant{optional: true, apis: s.apis}); err != nil {
-			s.report.Warnf("images that depend on the cluster's APIs were not checked: %.300s", err)
+			s.report.Warnf("images that depend on the cluster's APIs were not checked: %.300s", s.redact(err))
 		}
 	}
 	return nil
+}
+
+// try renders the chart with additional APIs, and records nothing.
+func (s *scan) try(apis []string) error {
+	return (&scan{Chart: s.Chart}).collect(variant{apis: apis})
+}
+
+// required returns the candidates that the chart needs besides the given APIs. It must
+// render with all of them. Bisecting keeps a chart with many APIs within the time limit.
+func (s *scan) required(given, candidates []string) []string {
+	if s.try(given) == nil {
+		return nil
+	}
+	if len(candidates) == 1 {
+		return candidates
+	}
+	left, right := candidates[:len(candidates)/2], candidates[len(candidates)/2:]
+	left = s.required(slices.Concat(given, right), left)
+	return slices.Concat(left, s.required(slices.Concat(given, left), right))
+}
+
+// addDigest replaces the build metadata of the chart's version with the start of its digest,
+// as Flux's helm-controller does for a chart from an OCIRepository.
+func addDigest(metadata *chart.Metadata, digest string) error {
+	_, hex, ok := strings.Cut(digest, ":")
+	if !ok {
+		return nil
+	}
+	version, err := semver.NewVersion(metadata.Version)
+	if err != nil {
+		return err
+	}
+	changed, err := version.SetMetadata(fmt.Sprintf("%.12s", hex))
+	metadata.Version = changed.String()
+	return err
 }
 
 // collect loads the chart each time, because rendering modifies it.
 func (s *scan) collect(v variant) error {
 	loaded, err := loader.LoadArchive(bytes.NewReader(s.Archive))
 	if err != nil {
+		return err
+	}
+	if err := addDigest(loaded.Metadata, s.Digest); err != nil {
 		return err
 	}
 	values := map[string]any{}

@@ -54,6 +54,7 @@ func newDeployment(s *subject, target *v1alpha1.Target) *deployment {
 
 func (r *Reconciler) deploy(ctx context.Context, s *subject, target *v1alpha1.Target, o *outcome) (err error) {
 	d := newDeployment(s, target)
+	o.deployed = target.Status.Index != nil && slices.ContainsFunc(target.Status.Index.Nodes, func(p v1alpha1.PublishedNode) bool { return p.Instance == d.self })
 	// Only a committed plan protects its versions from deletion.
 	committed := meta.IsStatusConditionTrue(target.Status.Conditions, v1alpha1.TypePlanned)
 	if d.rootID == "" || !committed && !d.indexed {

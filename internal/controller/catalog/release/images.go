@@ -1,6 +1,7 @@
 package release
 
 import (
+	"cmp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -27,12 +28,24 @@ func (s *subject) observeImages(nodes []v1alpha1.PlanNode, states map[string]*ro
 		}
 		observed[i].Findings = slices.Concat(observed[i].Findings, state.ImageFindings(s.release.Spec.ImageExceptions))
 		o.unverified = o.unverified || state.Unverified()
-		for _, warning := range state.Warnings {
+		warnings := state.Warnings
+		if state.Unchecked != "" {
+			o.unchecked = cmp.Or(o.unchecked, n.Component+" "+n.Version+": "+state.Unchecked)
+			warnings = append([]string{state.Unchecked}, warnings...)
+		}
+		for _, warning := range warnings {
 			if len(o.status.Warnings) < maxWarnings {
 				o.status.Warnings = append(o.status.Warnings, n.Component+" "+n.Version+": "+warning)
 			}
 		}
 	}
+}
+
+func (o *outcome) blockedByImages() bool { return slices.Contains(imageReasons, o.verdict.Reason) }
+
+// deployedButBlocked reports whether a Release runs somewhere while its images keep it from being ready.
+func deployedButBlocked(outcomes []*outcome) bool {
+	return slices.ContainsFunc(outcomes, func(o *outcome) bool { return o.deployed }) && slices.ContainsFunc(outcomes, (*outcome).blockedByImages)
 }
 
 // setImagesVerified reports the result of the image check, or nothing while there is none.
@@ -47,7 +60,10 @@ func setImagesVerified(release *v1alpha1.Release, outcomes []*outcome) {
 	if o := find(func(o *outcome) bool { return len(o.status.Warnings) > 0 }); o != nil {
 		condition = v1alpha1.True(v1alpha1.TypeImagesVerified, v1alpha1.ReasonVerifiedWithWarnings, o.describe(o.status.Warnings[0]))
 	}
-	if o := find(func(o *outcome) bool { return slices.Contains(imageReasons, o.verdict.Reason) }); o != nil {
+	if o := find(func(o *outcome) bool { return o.unchecked != "" }); o != nil {
+		condition = v1alpha1.False(v1alpha1.TypeImagesVerified, string(gate.ImagesUnchecked), o.describe(o.unchecked))
+	}
+	if o := find((*outcome).blockedByImages); o != nil {
 		condition = v1alpha1.False(v1alpha1.TypeImagesVerified, string(o.verdict.Reason), o.describe(o.verdict.Message))
 	}
 	pending := find(func(o *outcome) bool { return o.unverified || o.rendering != v1alpha1.ReasonAllRendered })

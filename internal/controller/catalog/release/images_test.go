@@ -2,7 +2,9 @@ package release_test
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -10,6 +12,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,6 +22,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/catalog/rollout"
 	"github.com/provider-finops/provider-finops/internal/controller/catalog/rendertask"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/artifact"
+	"github.com/provider-finops/provider-finops/internal/core/catalog/images"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/index"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/ocm"
 	"github.com/provider-finops/provider-finops/internal/core/catalog/plan"
@@ -174,8 +178,8 @@ func TestExceptionsWarningsAndNames(t *testing.T) {
 	catalogapitest.Update(t, s.c, app, func() { app.Spec.DryRun, app.Spec.ImageExceptions = false, append(app.Spec.ImageExceptions, "busybox") })
 	s.awaitReady(app)
 	s.await(app, "ImagesVerified=True/Verified", "")
-	images, spec := s.install(app)
-	check.Equal(t, images, map[string]string{"web": upstream + "/web:1", "hook": "busybox:1"})
+	pulled, spec := s.install(app)
+	check.Equal(t, pulled, map[string]string{"web": upstream + "/web:1", "hook": "busybox:1"})
 	check.Equal(t, []any{field(spec, "releaseName"), field(spec, "upgrade", "crds")}, []any{"shop", "CreateReplace"})
 
 	s.await(s.bind(rival, func(r *v1alpha1.Release) { r.Spec.ReleaseName = "shop" }), "Ready=False/Unrenderable", "shop is taken by example.com/app")
@@ -188,6 +192,21 @@ func TestExceptionsWarningsAndNames(t *testing.T) {
 	catalogapitest.Update(t, s.c, app, func() { app.Spec.Values.Raw = []byte(`{"global": {"hook": "alpine"}}`) })
 	s.await(app, "ImagesVerified=False/ImageNotDeclared", "spec.imageExceptions")
 	check.Equal(t, s.published(app), before)
+}
+
+func TestExceptionKeepsADeployedRedirect(t *testing.T) {
+	s := newSite(t)
+	s.pushImage("migrate", "migrate", "1")
+	hook := map[string]string{"hook": upstream + "/migrate:1"}
+	app := s.bind(s.publish(component{name: "app", chart: true, containers: hook, declared: hook}), func(r *v1alpha1.Release) { r.Spec.ImageExceptions = []string{"*"} })
+	s.scan()
+	s.awaitReady(app)
+	s.await(app, "ImagesVerified=True/VerifiedWithWarnings", "postRenderStrategy, which Flux before 2.9 rejects")
+	before := s.published(app)
+
+	catalogapitest.Delete(t, s.c, &v1alpha1.RegistryBinding{ObjectMeta: s.named("mirror")})
+	s.await(app, "Ready=False/ArtifactMissing", "no exception applies")
+	check.Equal(t, []any{s.published(app), len(s.tasks())}, []any{before, 1})
 }
 
 // The Releases share a version of db, but not a namespace.
@@ -243,21 +262,42 @@ func (s site) downgrade(r *v1alpha1.Release, resources map[string]objects.Locati
 func TestArtifactsOfTheFirstRenderer(t *testing.T) {
 	s := newSite(t)
 	digest, web := s.pushImage("web", "web", "1"), map[string]string{"web": upstream + "/web:1"}
-	app := s.bind(s.publish(component{name: "app", chart: true, containers: web, declared: web}))
+	var broken atomic.Bool
+	inspect := s.options.Charts
+	app := s.bind(s.publish(component{name: "app", chart: true, containers: web, declared: web, setting: web["web"]}))
 	s.scan()
 	s.awaitReady(app)
+	broken.Store(true)
+	s.options.Charts = func(ctx context.Context, chart images.Chart) (images.Report, error) {
+		if broken.Load() {
+			return images.Report{}, errors.New("checking a chart needs solarctl")
+		}
+		return inspect(ctx, chart)
+	}
 	s.downgrade(app, map[string]objects.Location{"web": {Image: ocm.Image{Host: s.mirror, Repository: "web", Digest: digest}}})
 	old := s.published(app)
 
+	s.await(app, "ImagesVerified=False/ImagesUnchecked", "needs solarctl")
+	s.awaitReady(app)
+	s.manager.Stop() // Saves waiting for the backoff.
+	broken.Store(false)
+	s.start()
+
 	s.await(app, "Ready=False/ImageNotRedirected", v1alpha1.AnnotationRenderAgain)
-	images, spec := s.install(app)
+	if warnings := fmt.Sprint(app.Status.Targets[0].Warnings); !strings.Contains(warnings, "Secret setting: stringData.image names "+web["web"]) {
+		t.Errorf("got the warnings %s", warnings)
+	}
+	s.failSubscription(s.subscribe(app, s.ns, "gated"), "TargetNotFound")
+	s.await(app, "Billed=False/SubscriptionBlocked", "deployed but not ready")
+	s.awaitEvent("SubscriptionBlocked")
+	pulled, spec := s.install(app)
 	check.Equal(t, s.published(app), old)
-	check.Equal(t, images, web)
+	check.Equal(t, pulled, web)
 	oldName := field(spec, "releaseName")
 	check.Equal(t, oldName, any(artifact.Name("example.com/app")))
 
 	catalogapitest.Update(t, s.c, app, func() { app.Annotations = map[string]string{v1alpha1.AnnotationRenderAgain: "true"} })
 	s.awaitReady(app)
-	images, spec = s.install(app)
-	check.Equal(t, []any{s.pull(images["web"]), field(spec, "releaseName")}, []any{digest, oldName})
+	pulled, spec = s.install(app)
+	check.Equal(t, []any{s.pull(pulled["web"]), field(spec, "releaseName")}, []any{digest, oldName})
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // reportNotices sets the conditions of next that do not affect its readiness.
-func (r *Reconciler) reportNotices(ctx context.Context, s *subject, next *v1alpha1.Release) error {
+func (r *Reconciler) reportNotices(ctx context.Context, s *subject, next *v1alpha1.Release, outcomes []*outcome) error {
 	skipped, err := s.skippedResources(ctx, r.client)
 	if len(skipped) > 0 {
 		next.Report(v1alpha1.True(v1alpha1.TypeResourcesSkipped, v1alpha1.ReasonResourceNotDeployed,
@@ -26,7 +26,7 @@ func (r *Reconciler) reportNotices(ctx context.Context, s *subject, next *v1alph
 	} else {
 		meta.RemoveStatusCondition(&next.Status.Conditions, v1alpha1.TypeResourcesSkipped)
 	}
-	return errors.Join(err, r.subscriptions.report(ctx, next))
+	return errors.Join(err, r.subscriptions.report(ctx, next, deployedButBlocked(outcomes)))
 }
 
 // skippedResources describes what the root and its locked dependencies do not install.

@@ -37,41 +37,43 @@ func TestSkippedResources(t *testing.T) {
 	f.awaitAbsent(r, "ResourcesSkipped")
 }
 
+func (f *fixture) subscribe(r *v1alpha1.Release, namespace, name string) *billingv1alpha1.Subscription {
+	sub := &billingv1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: billingv1alpha1.SubscriptionSpec{
+		OfferingRef: billingv1alpha1.ObjectReference{Namespace: f.ns, Name: "app"},
+		Lifecycle: &billingv1alpha1.SubscriptionLifecycle{TargetRef: &billingv1alpha1.TargetReference{
+			APIVersion: "solar.opendefense.cloud/v1alpha1", Kind: "Release", Namespace: f.ns, Name: r.Name,
+		}},
+	}}
+	catalogapitest.Create(f.t, f.c, sub)
+	return sub
+}
+
+func (f *fixture) failSubscription(sub *billingv1alpha1.Subscription, reason string) {
+	catalogapitest.UpdateStatus(f.t, f.c, sub, func() { meta.SetStatusCondition(&sub.Status.Conditions, v1alpha1.False("Ready", reason, "")) })
+}
+
 // The test writes the status of the Subscriptions in place of the billing controller.
 func TestBilled(t *testing.T) {
 	f := newFixture(t)
 	r := f.deploy(f.version("app", "1"))
 	f.awaitReady(r)
 	f.awaitAbsent(r, "Billed")
-	subscribe := func(namespace, name string) *billingv1alpha1.Subscription {
-		sub := &billingv1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Spec: billingv1alpha1.SubscriptionSpec{
-			OfferingRef: billingv1alpha1.ObjectReference{Namespace: f.ns, Name: "app"},
-			Lifecycle: &billingv1alpha1.SubscriptionLifecycle{TargetRef: &billingv1alpha1.TargetReference{
-				APIVersion: "solar.opendefense.cloud/v1alpha1", Kind: "Release", Namespace: f.ns, Name: r.Name,
-			}},
-		}}
-		catalogapitest.Create(t, f.c, sub)
-		return sub
-	}
-	fail := func(sub *billingv1alpha1.Subscription, reason string) {
-		catalogapitest.UpdateStatus(t, f.c, sub, func() { meta.SetStatusCondition(&sub.Status.Conditions, v1alpha1.False("Ready", reason, "")) })
-	}
 
-	foreign := subscribe(f.tenant, "secret")
-	fail(foreign, "OfferingNotReady")
+	foreign := f.subscribe(r, f.tenant, "secret")
+	f.failSubscription(foreign, "OfferingNotReady")
 	f.await(r, "Billed=False/SubscriptionBlocked", "a Subscription in another namespace cannot activate")
-	own := subscribe(f.ns, "first")
-	fail(own, "OfferingNotFound")
+	own := f.subscribe(r, f.ns, "first")
+	f.failSubscription(own, "OfferingNotFound")
 	f.await(r, "Billed=False/SubscriptionBlocked", "Subscription first cannot activate (OfferingNotFound)")
 	f.awaitEvent("SubscriptionBlocked")
 	f.awaitReady(r)
-	fail(own, "TargetNotFound")
+	f.failSubscription(own, "TargetNotFound")
 	f.await(r, "Billed=False/SubscriptionPending", "first")
 	catalogapitest.UpdateStatus(t, f.c, own, func() { own.Status.ActivatedAt = new(metav1.Now()) })
 	f.await(r, "Billed=True/SubscriptionActive", "first")
 	catalogapitest.UpdateStatus(t, f.c, own, func() { own.Status.DeactivatedAt = new(metav1.Now()) })
 	f.await(r, "Billed=False/SubscriptionDeactivated", "first")
-	second := subscribe(f.ns, "second")
+	second := f.subscribe(r, f.ns, "second")
 	f.await(r, "Billed=False/SubscriptionPending", "second")
 
 	f.manager.Stop()

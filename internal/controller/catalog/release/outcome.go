@@ -27,6 +27,10 @@ type outcome struct {
 	downgraded bool
 	// unverified is true if the images of a rendered node are not listed yet.
 	unverified bool
+	// unchecked says why they cannot be listed.
+	unchecked string
+	// deployed is true if the index has some version of the Release.
+	deployed bool
 	// err is a failed request, which the Synced condition reports.
 	err error
 

@@ -91,7 +91,7 @@ func (r *Reconciler) sync(ctx context.Context, stored *v1alpha1.Release, m *memo
 	}
 
 	next := s.summarize(outcomes)
-	if err := r.reportNotices(ctx, s, next); err != nil {
+	if err := r.reportNotices(ctx, s, next, outcomes); err != nil {
 		return 0, err
 	}
 	if !equality.Semantic.DeepEqual(&stored.Status, &next.Status) {

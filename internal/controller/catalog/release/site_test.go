@@ -63,6 +63,8 @@ type component struct {
 	containers, declared map[string]string
 	// template sets the chart's values, which are named like the containers.
 	template string
+	// setting is a reference outside of any container.
+	setting string
 }
 
 // files puts the container "sub" into a subchart, and makes "hook" a hook.
@@ -71,6 +73,9 @@ func (c component) files() map[string]string {
 	files := map[string]string{
 		"Chart.yaml": "{apiVersion: v2, name: app, version: 1.0.0}", "values.yaml": string(data),
 		"charts/sub/Chart.yaml": "{apiVersion: v2, name: sub, version: 1.0.0}",
+	}
+	if c.setting != "" {
+		files["templates/setting.yaml"] = fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: setting}, stringData: {image: %q}}", c.setting)
 	}
 	for name, image := range c.containers {
 		dir, annotations := "templates/", "{}"

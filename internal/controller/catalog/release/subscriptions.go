@@ -155,7 +155,8 @@ func billedReleases(_ context.Context, obj client.Object) []reconcile.Request {
 }
 
 // report sets or removes the Billed condition. It keeps it until the Subscriptions are known.
-func (s *subscriptions) report(ctx context.Context, release *v1alpha1.Release) error {
+// blocked is true if the Release is deployed, but its images keep it from being ready.
+func (s *subscriptions) report(ctx context.Context, release *v1alpha1.Release, blocked bool) error {
 	var list billingv1alpha1.SubscriptionList
 	if reader := s.reader.Load(); reader != nil {
 		if err := rollout.ListBy(ctx, *reader, &list, indexBilledRelease, objects.Ref(release).String()); err != nil {
@@ -167,7 +168,7 @@ func (s *subscriptions) report(ctx context.Context, release *v1alpha1.Release) e
 	if len(list.Items) == 0 {
 		meta.RemoveStatusCondition(&release.Status.Conditions, v1alpha1.TypeBilled)
 	} else {
-		release.Report(billed(release, list.Items))
+		release.Report(billed(release, list.Items, blocked))
 	}
 	return nil
 }
@@ -180,13 +181,13 @@ var billedPrecedence = []string{
 
 // billed returns the Billed condition for one or more Subscriptions. Anyone can target a
 // Release, so those of other namespaces count only if its own has none.
-func billed(release *v1alpha1.Release, all []billingv1alpha1.Subscription) metav1.Condition {
+func billed(release *v1alpha1.Release, all []billingv1alpha1.Subscription, blocked bool) metav1.Condition {
 	var own, foreign []metav1.Condition
 	for i := range all {
 		if sub := &all[i]; sub.Namespace == release.Namespace {
-			own = append(own, billedBy(sub, "Subscription "+sub.Name))
+			own = append(own, billedBy(sub, "Subscription "+sub.Name, blocked))
 		} else {
-			foreign = append(foreign, billedBy(sub, "a Subscription in another namespace"))
+			foreign = append(foreign, billedBy(sub, "a Subscription in another namespace", blocked))
 		}
 	}
 	if len(own) == 0 {
@@ -197,13 +198,16 @@ func billed(release *v1alpha1.Release, all []billingv1alpha1.Subscription) metav
 	})
 }
 
-func billedBy(sub *billingv1alpha1.Subscription, name string) metav1.Condition {
+func billedBy(sub *billingv1alpha1.Subscription, name string, blocked bool) metav1.Condition {
 	ready := meta.FindStatusCondition(sub.Status.Conditions, v1alpha1.TypeReady)
 	switch {
 	case sub.Status.DeactivatedAt != nil:
 		return v1alpha1.False(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionDeactivated, name+" is deactivated; replace it to bill the Release again")
 	case sub.Status.ActivatedAt != nil:
 		return v1alpha1.True(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionActive, name+" is active")
+	case blocked && ready != nil && ready.Reason == billingv1alpha1.ReasonTargetNotFound:
+		return v1alpha1.False(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionBlocked,
+			name+" cannot activate, because the Release is deployed but not ready; see the condition ImagesVerified")
 	case ready == nil || ready.Status != metav1.ConditionFalse || ready.Reason == billingv1alpha1.ReasonTargetNotFound: // Also for a target that is not ready.
 		return v1alpha1.False(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionPending, name+" is not active yet")
 	}

@@ -99,7 +99,8 @@ func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error
 		case err != nil && problem.ReasonOf(err).RequestFailed():
 			return err
 		case err != nil && stored == nil:
-			return fmt.Errorf("cannot restore the status from %s: %w; delete the tag to publish without knowing what the cluster runs", e.reference(), err)
+			return fmt.Errorf("cannot restore the status from %s: %w; tag an intact index again, or delete the tag to publish without knowing what the cluster runs; "+
+				"Flux then reinstalls each Helm release whose name changes, so first set spec.releaseName of the Releases to the deployed names", e.reference(), err)
 		case err != nil || (!e.intact && stored != nil && record.Sequence <= t.Status.BootstrapVersion):
 			e.intact = false // The tag was overwritten.
 			return nil

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -123,6 +124,9 @@ func TestLostStatusIsReadFromTheIndex(t *testing.T) {
 	catalogapitest.UpdateStatus(t, f.client, f.target, func() { f.target.Status = v1alpha1.TargetStatus{} })
 	f.start()
 	f.awaitCondition(f.target, "Ready=False/PushFailed: cannot restore the status")
+	if message := f.target.GetCondition(v1alpha1.TypeReady).Message; !strings.Contains(message, "reinstalls each Helm release") {
+		t.Errorf("got no warning of a reinstallation: %s", message)
+	}
 }
 
 func TestRecreatedTargetWaitsForItsReleases(t *testing.T) {

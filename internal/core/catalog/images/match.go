@@ -71,10 +71,15 @@ func (d Declared) exact(image ocm.Image) bool { return d.at(d.Host, image) || d.
 
 // copyOf reports whether a transfer can have made d from the repository of image.
 func (d Declared) copyOf(image ocm.Image) bool {
-	// A mirror need not keep Docker Hub's "library/". Any other prefix could be a vendor.
-	short, official := strings.CutPrefix(image.Repository, "library/")
-	official = official && image.Host == dockerHub && (d.Repository == short || d.Repository == d.Prefix+"/"+short)
-	return d.Copy && (official || strings.HasSuffix("/"+d.Repository, "/"+image.Repository))
+	short, suffix := image.Repository, image.Repository
+	if image.Host == dockerHub { // A mirror need not keep "library/".
+		short = strings.TrimPrefix(short, "library/")
+	}
+	// Before a single segment, anything but the component's prefix or the host could be a vendor.
+	if !strings.Contains(suffix, "/") {
+		suffix = image.Host + "/" + suffix
+	}
+	return d.Copy && (d.Repository == short || d.Repository == d.Prefix+"/"+short || strings.HasSuffix("/"+d.Repository, "/"+suffix))
 }
 
 // A Set has the declared images of a component, ordered by resource name.

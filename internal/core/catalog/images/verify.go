@@ -2,6 +2,7 @@ package images
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +17,9 @@ type Fault struct {
 	Images []string
 }
 
+// chartVersionPattern matches a version with Flux's build metadata, also with "_" for the "+".
+var chartVersionPattern = regexp.MustCompile(`\d+\.\d+\.\d+[-\w.]*[+_][0-9a-f]{12}\b`)
+
 // Verify returns the faults of a report, and its warnings with those that it adds.
 func (s Set) Verify(r Report) (faults []Fault, warnings []string) {
 	r.Warnings = slices.Clone(r.Warnings)
@@ -26,6 +30,8 @@ func (s Set) Verify(r Report) (faults []Fault, warnings []string) {
 		d, err := s.Match(u.Image, r.Uses)
 		f := Fault{Images: []string{u.Image}}
 		switch {
+		case err != nil && chartVersionPattern.MatchString(u.Image):
+			f.Reason, f.Message = gate.ImageNotDeclared, "has the digest that Flux appends to .Chart.Version; use .Chart.AppVersion in the chart, or set the tag with values"
 		case err != nil:
 			f.Reason, f.Message = gate.ImageNotDeclared, err.Error()
 		case d.Missing:

@@ -55,7 +55,7 @@ func (r *renderer) manifests() error {
 }
 
 func (r *renderer) collect(sources artifact.Files, known []images.Use) (*manifestSet, error) {
-	set := &manifestSet{files: artifact.Files{}, seen: map[objectID]bool{}, declared: r.in.Declared, known: known}
+	set := &manifestSet{files: artifact.Files{}, seen: map[objectID]bool{}, declared: r.in.Declared, warnOf: r.source.Declared, known: known}
 	if r.in.Renderer == FirstRenderer {
 		set.names = map[string]bool{}
 	}
@@ -89,6 +89,8 @@ type manifestSet struct {
 	// known are the uses that an earlier pass found.
 	known  []images.Use
 	report images.Report
+	// warnOf has the images whose use outside a container draws a warning.
+	warnOf images.Set
 	// names has the image names for FirstRenderer, and is nil otherwise.
 	names map[string]bool
 
@@ -159,7 +161,7 @@ func (s *manifestSet) addImages(o object) {
 	if s.names != nil {
 		collectImages(o, s.names)
 	}
-	for _, field := range s.report.Scan(o, s.declared) {
+	for _, field := range s.report.Scan(o, s.warnOf) {
 		if field.Pulls = s.declared.Redirect(field.Image, s.known); field.Pulls != field.Image {
 			field.Set(field.Pulls)
 		}

@@ -50,8 +50,13 @@ func (r *renderer) inspectChart(release object, componentValues string) error {
 	if err != nil {
 		return err
 	}
+	digest := r.location.Digest
+	if r.out.Chart != nil {
+		digest = r.out.Chart.Digest()
+	}
 	report, err := r.source.Inspect(images.Chart{
-		Archive: archive, ReleaseName: text(release, "releaseName"), Values: []string{componentValues, string(r.in.Values)}, Declared: r.in.Declared,
+		Archive: archive, Digest: digest, ReleaseName: text(release, "releaseName"), Values: []string{componentValues, string(r.in.Values)},
+		Declared: r.source.Declared,
 	})
 	if err != nil {
 		return err

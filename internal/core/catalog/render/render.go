@@ -35,6 +35,8 @@ type Source struct {
 	Template func() (string, values.Data, error)
 	// Inspect is nil to neither check nor redirect the images of a chart.
 	Inspect images.Inspector
+	// Declared replaces Input.Declared, which FirstRenderer lacks, for warnings only.
+	Declared images.Set
 }
 
 // Output is a rendered component.
@@ -76,6 +78,9 @@ func render(in Input, source Source) (*Output, error) {
 	if err := json.Unmarshal(canonical, &r.in); err != nil {
 		return nil, err
 	}
+	if in.Renderer != FirstRenderer {
+		r.source.Declared = r.in.Declared
+	}
 	if r.location, err = in.Entrypoint.Location(); err != nil {
 		return nil, err
 	}
@@ -86,9 +91,6 @@ func render(in Input, source Source) (*Output, error) {
 	}
 	if err != nil {
 		return nil, err
-	}
-	if r.out.Images != nil && in.Renderer == FirstRenderer {
-		r.out.Images.Warnings = nil // They need Input.Declared.
 	}
 	r.out.Artifact, err = artifact.Pack(r.files, map[string]string{
 		"cloud.opendefense.solar/component":  in.Component,
