@@ -148,7 +148,8 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 				return r.proposal.Sets(source, o.name, o.terms, stack)
 			})
 		})
-		if len(s.sources) > 0 {
+		// A rate or shareIdle also applies to a meter that a later re-rating adds.
+		if len(s.sources) > 0 || r.proposal.Book != nil || r.proposal.Offerings[s.history[0].Version.properties.Offering].ShareIdle != nil {
 			r.proposal.Covered[s.uid] = rerating.Coverage{End: end, Meters: s.sources}
 		}
 	}

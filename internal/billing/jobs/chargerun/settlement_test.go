@@ -323,3 +323,12 @@ func TestRerateWithoutUsageData(t *testing.T) {
 	d.exec("DELETE FROM subscription_charges WHERE window_start < $1", lastDayHour(19))
 	d.rerate(halfFee, everything, "DataDropped")
 }
+
+func TestReratedRateAppliesToAMeterThatIsAddedLater(t *testing.T) {
+	d := newLastDay(t)
+	d.tenant("a", 19, "resourcePricing: [{name: ramGbHour}]")
+	d.hours(19, 20, "EUR", 5e6, 1e6, 0, "a 2 2")
+	d.charge(20)
+	d.rerate(bookFile(`cpuHour: "0.05", ramGbHour: "0.5"`), everything, "a rerate ramGbHour -0.5")
+	d.rerate(offeringFile("a", cpuAndMemory), everything, "a rerate cpuHour 0.1")
+}

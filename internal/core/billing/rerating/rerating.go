@@ -43,7 +43,7 @@ type Offering struct {
 // A Coverage is the part of one Subscription's charges that a layer applies to.
 type Coverage struct {
 	End    time.Time    `json:"end"`    // The end of the last hour that was final.
-	Meters []meter.Name `json:"meters"` // Includes the fee. Nil covers all.
+	Meters []meter.Name `json:"meters"` // Those that it reprices, including the fee. Nil means all.
 }
 
 func (c Coverage) has(source meter.Name) bool {
@@ -149,11 +149,13 @@ func StackOf(layers []*Layer, uid string) Stack {
 	return s
 }
 
-// at yields the layers that apply to a source in an hour, newest first.
+// at yields the layers that apply to a source in an hour, newest first. That includes those
+// that did not reprice it, because a later layer may add the meter.
 func (s Stack) at(hour time.Time, source meter.Name) iter.Seq[*Layer] {
 	return func(yield func(*Layer) bool) {
 		for _, e := range slices.Backward(s) {
-			if e.has(source) && e.covers(hour) && (!yield(e.Layer) || e.Complete) {
+			selected := len(e.Named) == 0 || slices.Contains(e.Named, source)
+			if selected && e.covers(hour) && (!yield(e.Layer) || e.Complete) {
 				return
 			}
 		}
@@ -163,7 +165,7 @@ func (s Stack) at(hour time.Time, source meter.Name) iter.Seq[*Layer] {
 // Exact reports whether a layer that is not Complete covers an hour. Such a layer has
 // repriced every hour that it covers.
 func (s Stack) Exact(hour time.Time) bool {
-	return slices.ContainsFunc(s, func(e entry) bool { return !e.Complete && e.covers(hour) })
+	return slices.ContainsFunc(s, func(e entry) bool { return !e.Complete && len(e.Meters) > 0 && e.covers(hour) })
 }
 
 // Newest returns the last layer that covers any hour of a source, or nil.
