@@ -11,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -84,9 +85,8 @@ func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *repor
 	if i < 0 {
 		return err
 	}
-	all[i].From = month.From // The later one may cover other hours.
 	for _, later := range slices.Backward(all[i+1:]) {
-		if later.From = month.From; later.HasQuantities && later.Overlaps(&all[i].Layer) {
+		if later.HasQuantities && slices.ContainsFunc(meter.Requestable(), func(m meter.Name) bool { return later.Reprices(m) && all[i].Reprices(m) }) {
 			return bill.Refuse(bill.Blocker{
 				Reason: ReasonReratedSince, Subject: q.Reverses,
 				Message: "Re-rating " + later.ID + " builds on the quantities that it changed. Reverse that one first.",

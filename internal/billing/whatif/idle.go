@@ -8,13 +8,43 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
+
+// countCluster replaces the quantities with those of the whole cluster under all layers, for
+// the meters that the proposal reprices. Whether a workload is unbilled depends on every
+// Subscription that selects it, so the change cannot be counted for some of them alone.
+func (r *repricer) countCluster(ctx context.Context, month bill.Period, layers []*rerating.Layer) error {
+	meters := slices.DeleteFunc(slices.Clone(meter.Requestable()), func(m meter.Name) bool { return !r.proposal.Reprices(m) })
+	rerated := func(s *subscription) []meter.Name {
+		stack := rerating.StackOf(layers, s.uid)
+		return slices.DeleteFunc(slices.Clone(meters), func(m meter.Name) bool { return stack.Newest(m) == nil })
+	}
+	omitsMeter := func(s *subscription) bool {
+		return slices.ContainsFunc(rerated(s), func(m meter.Name) bool { return !slices.Contains(s.sources, m) })
+	}
+	if !r.countsQuantities || len(meters) == 0 || r.uids == nil && !slices.ContainsFunc(r.subscriptions, omitsMeter) {
+		return nil
+	}
+	cluster := &report.Snapshot{Tx: r.snapshot.Tx, ClusterID: r.snapshot.ClusterID, Aggregation: r.snapshot.Aggregation}
+	all, err := newRepricer(ctx, cluster, Request{Period: month}, r.proposal)
+	if err != nil {
+		return err
+	}
+	for _, s := range all.subscriptions {
+		s.sources = rerated(s)
+	}
+	err = all.run(ctx, month, layers)
+	r.quantities = all.quantities
+	return err
+}
 
 // countQuantities records the meters whose quantity in the selected hour the proposal changes.
 func (s *subscription) countQuantities(acc *charge.Accumulator) {
@@ -53,17 +83,12 @@ func (r *repricer) countUnbilled(a *charge.Allocation, start time.Time, owners [
 		s, name := owners[cause], reading.Meter.Name
 		var unbilled [sides]*big.Rat
 		for at := range sides {
-			payers, books := make([]charge.Payer, len(owners)), r.books
+			payers := make([]charge.Payer, len(owners))
 			for j, owner := range owners {
-				payers[j] = charge.Payer{Active: owner.active, Meters: owner.offering.terms[at].Meters}
-				if tariff := owner.offering.tariff(at, name); tariff != nil && tariff.Rated(a.BookID) {
-					books = tariff.Books
-				}
+				tariff := cmp.Or(owner.offering.tariff(at, name), &charge.Tariff{Meter: charge.Meter{Name: name}, Books: r.books})
+				payers[j] = charge.Payer{Active: owner.active, Meters: owner.offering.terms[at].Meters, Rated: tariff.Rated(a.BookID)}
 			}
-			if tariff := s.offering.tariff(at, name); tariff != nil {
-				books = tariff.Books
-			}
-			unbilled[at] = r.acc.Unbilled(a, start, name, payers, books)
+			unbilled[at] = r.acc.Unbilled(a, start, name, payers)
 		}
 		if change := unbilled[proposed].Sub(unbilled[proposed], unbilled[original]); change.Sign() != 0 {
 			if s.unbilled == nil {

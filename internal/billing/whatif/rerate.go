@@ -74,7 +74,8 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 	if err := r.cover(ctx, c, earlier); err != nil {
 		return Corrected{}, err
 	}
-	if err := r.run(ctx, c.Month, append(slices.Clone(earlier), layer)); err != nil {
+	layers := append(slices.Clone(earlier), layer)
+	if err := r.run(ctx, c.Month, layers); err != nil {
 		return Corrected{}, err
 	}
 	if r.kept.charged > 0 {
@@ -82,6 +83,9 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 			"The stored usage does not reproduce the charges of %d Subscription-hours. "+
 				"Unless an earlier re-rating covers them, leave them out with --from and --to. Correct the rest with adjust.",
 			r.kept.charged)})
+	}
+	if err := r.countCluster(ctx, c.Month, layers); err != nil {
+		return Corrected{}, err
 	}
 	result := Corrected{Covered: layer.Covered, Quantities: r.quantities}
 	if result.Differences, err = r.differences(c.Month); err != nil {

@@ -332,3 +332,18 @@ func TestReratedRateAppliesToAMeterThatIsAddedLater(t *testing.T) {
 	d.rerate(bookFile(`cpuHour: "0.05", ramGbHour: "0.5"`), everything, "a rerate ramGbHour -0.5")
 	d.rerate(offeringFile("a", cpuAndMemory), everything, "a rerate cpuHour 0.1")
 }
+
+// a and b pay for the same two cores. Whoever is refunded, c has two of four cores.
+func TestIdleAfterRefundingUsageThatWasBilledTwice(t *testing.T) {
+	d := newLastDay(t)
+	d.tenant("a", 19, "resourcePricing: [{name: cpuHour}]")
+	d.tenant("b", 19, "resourcePricing: [{name: cpuHour}]")
+	d.tenant("c", 19, sharedCPU)
+	d.tenants[1].Spec.UsageSources = d.tenants[0].Spec.UsageSources
+	d.hours(19, 20, "EUR", 1e6, 0, 6, "a 2 2", "c 2 2")
+	d.charge(20)
+	d.rerate(offeringFile("b", hourlyOne), statements.RerateRequest{Meters: []string{"cpuHour"}, Subscription: "b/sub-1"}, "b rerate cpuHour -2")
+	d.close("2027-01", "a 2.00 EUR, b 0.00 EUR, c 5.00 EUR")
+	d.rerate(offeringFile("a", hourlyOne), statements.RerateRequest{Meters: []string{"cpuHour"}}, "a rerate cpuHour -2")
+	d.close("2027-02", "a -2.00 EUR")
+}

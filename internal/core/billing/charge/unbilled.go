@@ -15,11 +15,12 @@ import (
 type Payer struct {
 	Active tick.ActivePeriod
 	Meters Meters
+	Rated  bool // It has a rate for the allocation, which a re-rating can give to one payer alone.
 }
 
 // Unbilled returns the quantity of an allocation that a charge run counts as charged to none
 // of the payers, in the hour that starts at window.
-func (acc *Accumulator) Unbilled(a *Allocation, window time.Time, name meter.Name, payers []Payer, books PriceBooks) *big.Rat {
+func (acc *Accumulator) Unbilled(a *Allocation, window time.Time, name meter.Name, payers []Payer) *big.Rat {
 	cuts := []time.Time{window, window.Add(hour.Length)}
 	for _, p := range payers {
 		for _, t := range []time.Time{p.Active.ActivatedAt, p.Active.DeactivatedAt} {
@@ -36,12 +37,15 @@ func (acc *Accumulator) Unbilled(a *Allocation, window time.Time, name meter.Nam
 			Usage:     Usage{Meter: name, BookID: a.BookID, Quantity: acc.measure(a, slice, window, Meter{Name: name})},
 			Requested: acc.measure(a, slice, window, Meter{Name: name, Basis: pricing.BasisRequest}),
 		}
+		var rated []bool
 		for _, p := range payers {
 			if !p.Active.ActivatedAt.After(from) && (!p.Active.Ended() || p.Active.DeactivatedAt.After(from)) {
-				s.Payers = append(s.Payers, p.Meters)
+				s.Payers, rated = append(s.Payers, p.Meters), append(rated, p.Rated)
 			}
 		}
-		if leak, _, found := s.Leak(books); found && leak.Reason != BilledTwice {
+		// Without PriceBooks, NoRate involves the payers that have something to be charged for.
+		leak, involved, found := s.Leak(nil)
+		if found && (leak.Reason != NoRate || !slices.ContainsFunc(involved, func(i int) bool { return rated[i] })) {
 			sum.Add(sum, leak.Quantity)
 		}
 	}

@@ -101,6 +101,16 @@ func (l *Layer) Overlaps(other *Layer) bool {
 	return false
 }
 
+// Reprices reports whether the layer reprices a source of any Subscription.
+func (l *Layer) Reprices(source meter.Name) bool {
+	for _, c := range l.Covered {
+		if c.has(source) {
+			return true
+		}
+	}
+	return l.Covered == nil
+}
+
 func (l *Layer) rate(m meter.Name) (rate Rate, replaced bool) {
 	if l.Book == nil {
 		return Rate{}, false

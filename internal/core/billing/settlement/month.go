@@ -143,12 +143,20 @@ func (s sharing) divides(uid string, m meter.Name) bool {
 }
 
 // changes returns the quantities in effect. A re-rating records all of a meter's changed
-// hours, including those of earlier ones, so only the newest counts.
+// hours in the cluster, including those of earlier ones, so only the newest counts.
 func (s sharing) changes() map[chargeKey]*Change {
 	current := map[chargeKey]*Change{}
+	newest := map[meter.Name]*rerating.Layer{}
+	for _, l := range s.Layers {
+		for _, m := range meter.Requestable() {
+			if l.Reprices(m) {
+				newest[m] = l
+			}
+		}
+	}
 	for _, l := range s.Layers {
 		for i := range s.Changes[l.ID] {
-			if c := &s.Changes[l.ID][i]; s.stack(c.UID).Newest(c.Meter) == l {
+			if c := &s.Changes[l.ID][i]; newest[c.Meter] == l {
 				current[chargeKey{c.UID, c.Start.Unix(), c.Meter}] = c
 			}
 		}
