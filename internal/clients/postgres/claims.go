@@ -20,7 +20,7 @@ func CountedThrough(ctx context.Context, db DB, s Scope) (time.Time, error) {
 	return One[time.Time](ctx, db, NewQuery("read which hours are counted", sqlFile("counted_through"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation}))
 }
 
-// AddUsageClaims stores the claims of hours that have none yet.
+// AddUsageClaims stores the claims of hours, and replaces the quantities of those that have some.
 func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, byHour map[time.Time]charge.Claims) error {
 	var (
 		hours                        []time.Time

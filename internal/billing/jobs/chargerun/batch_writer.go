@@ -105,7 +105,10 @@ func (w *batchWriter) write(ctx context.Context, b batch) error {
 		if err := postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, w.totals.tally.hours); err != nil {
 			return err
 		}
-		return w.advanceWatermarks(ctx, tx, b, hasRows)
+		if err := w.advanceWatermarks(ctx, tx, b, hasRows); err != nil {
+			return err
+		}
+		return w.recountUsage(ctx, tx, b)
 	})
 	if err != nil {
 		return fmt.Errorf("cannot charge the hours from %s to %s: %w", b.hours.First.Format(time.RFC3339), b.hours.End.Format(time.RFC3339), err)

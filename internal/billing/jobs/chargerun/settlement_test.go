@@ -347,3 +347,14 @@ func TestIdleAfterRefundingUsageThatWasBilledTwice(t *testing.T) {
 	d.rerate(offeringFile("a", hourlyOne), statements.RerateRequest{Meters: []string{"cpuHour"}}, "a rerate cpuHour -2")
 	d.close("2027-02", "a -2.00 EUR")
 }
+
+// b is charged after its hour was counted. It then has the four cores that it requests, of 16.
+func TestIdleAfterLateChargesByRequest(t *testing.T) {
+	d := newLastDay(t)
+	d.tenant("a", 19, sharedCPU)
+	d.hours(19, 20, "EUR", 1e6, 0, 16, "a 4 4", "b 1 4", "monitoring 8 8")
+	d.charge(20)
+	d.tenant("b", 19, "shareIdle: true, resourcePricing: [{name: cpuHour, basis: Request}]")
+	d.charge(21)
+	d.close("2027-01", "a 8.00 EUR, b 8.00 EUR")
+}

@@ -1,14 +1,19 @@
 package chargerun
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
@@ -45,6 +50,27 @@ func (w *batchWriter) countUsage(total postgres.Usage) {
 	for s := range total.Selections(func(payer int32) charge.Meters { return w.payers[payer] }) {
 		w.totals.tally.hours[window].Add(s, total.SubscriptionIndex == postgres.Claimed, w.plan.priceBooks)
 	}
+}
+
+// recountUsage replaces the totals of hours that an earlier run counted without a Subscription
+// that the batch has now charged, such as a restored one. Its usage would otherwise count
+// both as billed and as unbilled when idle cost is divided.
+func (w *batchWriter) recountUsage(ctx context.Context, tx pgx.Tx, b batch) error {
+	end := slices.MinFunc([]time.Time{w.plan.uncounted.First, b.hours.End}, time.Time.Compare)
+	late := bill.Period{From: end, To: end}
+	for _, s := range w.metered {
+		if windows := b.windows(s); s.chargeable() && windows.Count() > 0 && windows.First.Before(late.From) {
+			late.From = windows.First
+		}
+	}
+	if !late.From.Before(late.To) {
+		return nil
+	}
+	byHour, err := unbilled.Recount(ctx, &report.Snapshot{Tx: tx, ClusterID: w.db.clusterID, Aggregation: w.db.aggregation}, late)
+	if err != nil {
+		return err
+	}
+	return postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, byHour)
 }
 
 // commitBatch adds the current batch to the totals.
