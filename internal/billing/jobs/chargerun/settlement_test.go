@@ -358,3 +358,11 @@ func TestIdleAfterLateChargesByRequest(t *testing.T) {
 	d.charge(21)
 	d.close("2027-01", "a 8.00 EUR, b 8.00 EUR")
 }
+
+func TestRerateKeepsACorrectedFeeCurrency(t *testing.T) {
+	d := newLastDay(t)
+	d.tenant("a", 19, hourlyOne)
+	d.charge(20)
+	d.rerate(offeringFile("a", strings.Replace(hourlyOne, "EUR", "USD", 1)), everything, "a rerate subscription -1, a rerate subscription 1")
+	d.rerate(offeringFile("a", "subscriptionFee: {priceMicros: 3000000, period: 1h, tickAlignment: ActivatedAt}"), everything, "a rerate subscription 2")
+}

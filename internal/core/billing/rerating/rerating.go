@@ -223,11 +223,24 @@ func (s Stack) Terms(hour time.Time, sources []meter.Name, offering string, stor
 		}
 		if source == meter.Subscription {
 			terms.Fee, terms.FeeCurrency = from.Fee, from.FeeCurrency
+			if from.Fee != nil && from.FeeCurrency == "" && slices.Contains(sources, source) {
+				terms.FeeCurrency = s.feeCurrency(hour, offering)
+			}
 		} else if m := meterOf(from, source); m != nil {
 			terms.Meters = append(terms.Meters, *m)
 		}
 	}
 	return terms
+}
+
+// feeCurrency returns the last currency that a layer gave the fee of an hour, or "".
+func (s Stack) feeCurrency(hour time.Time, offering string) string {
+	for l := range s.at(hour, meter.Subscription) {
+		if currency := l.Offerings[offering].Terms.FeeCurrency; currency != "" {
+			return currency
+		}
+	}
+	return ""
 }
 
 // Key returns equal strings for stacks and hours to which the same layers apply alike.
