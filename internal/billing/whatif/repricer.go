@@ -41,6 +41,8 @@ type repricer struct {
 	selection bill.Period
 	booksUsed map[int64]bool
 
+	newlyMetered map[time.Time]bool // The hours in which a fee-only Subscription gets a meter.
+
 	usageCharged bool            // Repriced usage has stored amounts.
 	owners       []*subscription // Of the allocation that is being read.
 }
@@ -67,7 +69,10 @@ func newRepricer(ctx context.Context, s *report.Snapshot, q Request, proposal *r
 			sharing = append(sharing, name)
 		}
 	}
-	r := &repricer{inputs: in, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), selection: q.Period, booksUsed: map[int64]bool{}}
+	r := &repricer{
+		inputs: in, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), selection: q.Period,
+		booksUsed: map[int64]bool{}, newlyMetered: map[time.Time]bool{},
+	}
 	// The quantities of the selected Subscriptions affect the shares of all others.
 	r.settler, err = s.NewSettler(ctx, in.uids, in.properties, sharing...)
 	if r.countsQuantities = r.settler != nil; err == nil && !r.countsQuantities && in.uids != nil {
@@ -227,7 +232,9 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.Time, selected []*subscription) error {
 	end := start.Add(hour.Length)
 	for _, s := range selected {
-		s.selectHour(r.inputs, start, end)
+		if s.selectHour(r.inputs, start, end); s.metered && len(s.offering.terms[original].Meters) == 0 {
+			r.newlyMetered[start] = true
+		}
 	}
 	if allocations != nil {
 		if err := r.tallyHour(allocations, start); err != nil {

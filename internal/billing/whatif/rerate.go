@@ -22,8 +22,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// ReasonUsageChanged refuses a re-rating of charges that the stored usage does not reproduce.
-const ReasonUsageChanged = "UsageChanged"
+// The reasons for which Correct refuses a re-rating.
+const (
+	ReasonUsageChanged  = "UsageChanged"  // The stored usage does not reproduce the charges.
+	ReasonUsageNotFinal = "UsageNotFinal" // It would price provisional usage.
+)
 
 // A Correction selects the charges that a re-rating applies its prices to.
 type Correction struct {
@@ -84,6 +87,9 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 				"Unless an earlier re-rating covers them, leave them out with --from and --to. Correct the rest with adjust.",
 			r.kept.charged)})
 	}
+	if err := r.requireFinalUsage(ctx); err != nil {
+		return Corrected{}, err
+	}
 	if err := r.countCluster(ctx, c.Month, layers); err != nil {
 		return Corrected{}, err
 	}
@@ -98,6 +104,24 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 	idle, warnings, err := r.idleDifference(ctx, c.Month)
 	result.Idle, result.Warnings = idle, append(result.Warnings, warnings...)
 	return result, err
+}
+
+// requireFinalUsage refuses to give a meter to a fee-only Subscription for provisional
+// allocations. Its hours become final without waiting for them.
+func (r *repricer) requireFinalUsage(ctx context.Context) error {
+	if len(r.newlyMetered) == 0 {
+		return nil
+	}
+	first, err := postgres.One[time.Time](ctx, r.snapshot.Tx, r.snapshot.Query("the provisional allocations", sqlFile("first_provisional"),
+		pgx.NamedArgs{"aggregation": r.snapshot.Aggregation, "hours": slices.Collect(maps.Keys(r.newlyMetered))}))
+	if err != nil || first.IsZero() {
+		return err
+	}
+	start := first.UTC().Format("2006-01-02T15")
+	return bill.Refuse(bill.Blocker{
+		Reason: ReasonUsageNotFinal, Subject: start,
+		Message: "The file adds a meter to an Offering without any, and the usage of this hour may still change. Wait for it, or add --to " + start + ".",
+	})
 }
 
 func earlierLayers(ctx context.Context, s *report.Snapshot, month bill.Period) ([]*rerating.Layer, error) {

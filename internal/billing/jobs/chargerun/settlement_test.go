@@ -366,3 +366,14 @@ func TestRerateKeepsACorrectedFeeCurrency(t *testing.T) {
 	d.rerate(offeringFile("a", strings.Replace(hourlyOne, "EUR", "USD", 1)), everything, "a rerate subscription -1, a rerate subscription 1")
 	d.rerate(offeringFile("a", "subscriptionFee: {priceMicros: 3000000, period: 1h, tickAlignment: ActivatedAt}"), everything, "a rerate subscription 2")
 }
+
+func TestRerateRefusesProvisionalUsage(t *testing.T) {
+	d := newLastDay(t)
+	d.tenant("app", 19, hourlyOne)
+	rates, metered := d.storeRates("EUR", 1e6), offeringFile("app", "resourcePricing: [{name: cpuHour}]")
+	d.storeAllocation("2027-01-31T23:00:00Z", "api", "1", rates, false)
+	d.charge(20)
+	d.rerate(metered, everything, "UsageNotFinal (2027-01-31T23)")
+	d.storeAllocation("2027-01-31T23:00:00Z", "api", "2", rates, true)
+	d.rerate(metered, everything, "app rerate cpuHour 2")
+}
