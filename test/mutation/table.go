@@ -37,6 +37,7 @@ func allMutants() []mutant {
 		billingMutants(),
 		pricingMutants(),
 		statementMutants(),
+		monthMutants(),
 		billingAPIMutants(),
 		forecastMutants(),
 		lifecycleMutants(),

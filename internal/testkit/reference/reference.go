@@ -71,7 +71,8 @@ type Allocation struct {
 
 // A PriceBook holds rates in micros by meter name.
 type PriceBook struct {
-	Rates map[string]int64
+	Currency string // Only a History reads it.
+	Rates    map[string]int64
 }
 
 // Boundaries returns the times in (activated, until] at which a fee period (tick)

@@ -36,7 +36,7 @@ func TestAgreesWithReference(t *testing.T) {
 	for h := range hours {
 		window := begin.Add(time.Duration(h) * time.Hour)
 		measured[window] = reference.AddRequests(r, reference.RandomRows(r, window, books, 60))
-		s.storeReferenceRows(window, measured[window], ids)
+		s.storeReferenceRows(window, measured[window], ids, true)
 		rules := collection.Rules{CPUOverWindow: h%2 == 1}
 		s.must(postgres.RecordHour(t.Context(), db.Pool, postgres.Scope{ClusterID: s.cluster, Aggregation: aggregation},
 			postgres.HourRecord{Hour: window, State: collection.Final, Rules: &rules}, window))
@@ -119,6 +119,13 @@ func specOf(sub reference.Subscription) v1alpha1.OfferingSpec {
 	return spec
 }
 
+func currencyOf(b *reference.PriceBook) string {
+	if b.Currency == "" {
+		return "EUR"
+	}
+	return b.Currency
+}
+
 func (s *scenario) storeReferenceRates(b *reference.PriceBook) int64 {
 	s.Helper()
 	rate := func(meter string) *int64 {
@@ -131,13 +138,14 @@ func (s *scenario) storeReferenceRates(b *reference.PriceBook) int64 {
 	s.must(s.db.Pool.QueryRow(s.Context(), `
 		INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash, cpu_hour_micros,
 		       gpu_hour_micros, ram_gb_hour_micros, pv_gb_hour_micros, network_gib_micros)
-		VALUES ($1, 'finops', 'tariff', $2, 1, 'EUR', $3, $4, $5, $6, $7, $8) RETURNING id`,
+		VALUES ($1, 'finops', 'tariff', $2, 1, $9, $3, $4, $5, $6, $7, $8) RETURNING id`,
 		s.cluster, uuid.NewString(), uuid.NewString(), rate("cpuHour"), rate("gpuHour"), rate("ramGbHour"), rate("pvGbHour"), rate("networkGb"),
+		currencyOf(b),
 	).Scan(&id))
 	return id
 }
 
-func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocation, ids map[*reference.PriceBook]int64) {
+func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocation, ids map[*reference.PriceBook]int64, final bool) {
 	s.Helper()
 	_, err := postgres.EnsureMonths(s.Context(), s.db.Pool, window, window)
 	s.must(err)
@@ -145,7 +153,7 @@ func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocat
 		var priceBook *int64
 		var currency *string
 		if r.PriceBook != nil {
-			id, code := ids[r.PriceBook], "EUR"
+			id, code := ids[r.PriceBook], currencyOf(r.PriceBook)
 			priceBook, currency = &id, &code
 		}
 		s.exec(`
@@ -153,10 +161,10 @@ func (s *scenario) storeReferenceRows(window time.Time, rows []reference.Allocat
 			       alloc_start, alloc_end, collected_at, is_finalized, cpu_core_usage_avg, ram_bytes_usage_avg, gpu_usage_avg,
 			       pv_byte_hours, network_transfer_bytes, network_receive_bytes, pricebook_id, currency,
 			       cpu_core_request_avg, ram_bytes_request_avg, gpu_count)
-			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $3, true, $11::text::numeric, $12::text::numeric,
+			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $3, $22, $11::text::numeric, $12::text::numeric,
 			       $13::text::numeric, $14::text::numeric, $15::text::numeric, $16::text::numeric, $17, $18,
 			       nullif($19, '')::numeric, nullif($20, '')::numeric, coalesce(nullif($21, ''), '0')::numeric)`,
 			s.cluster, aggregation, window, r.Namespace, fmt.Sprintf("row-%d", i), r.Pod, r.Controller, r.Kind, r.Start, r.End,
-			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, priceBook, currency, r.CPURequest, r.RAMRequest, r.GPUCount)
+			r.CPU, r.RAM, r.GPU, r.PVByteHours, r.Sent, r.Received, priceBook, currency, r.CPURequest, r.RAMRequest, r.GPUCount, final)
 	}
 }

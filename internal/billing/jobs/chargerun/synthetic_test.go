@@ -31,6 +31,7 @@ type syntheticAPI struct {
 	size      int
 	generate  func(n int) v1alpha1.Subscription
 	offerings []v1alpha1.Offering
+	books     []v1alpha1.PriceBook
 	applied   atomic.Int64
 }
 
@@ -51,6 +52,8 @@ func (c *syntheticAPI) client() client.Client {
 				}
 			case *v1alpha1.OfferingList:
 				l.Items = slices.Clone(c.offerings)
+			case *v1alpha1.PriceBookList:
+				l.Items = slices.Clone(c.books)
 			}
 			return nil
 		},

@@ -38,7 +38,7 @@ func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBo
 	ids := map[*reference.PriceBook]int64{books[0]: s.storeReferenceRates(books[0]), books[1]: s.storeReferenceRates(books[1]), books[2]: s.storeRates("USD", 33333)}
 	for h := range 8 {
 		window := begin.Add(time.Duration(h) * time.Hour)
-		s.storeReferenceRows(window, reference.AddRequests(r, reference.RandomRows(r, window, books, 2+h*8)), ids)
+		s.storeReferenceRows(window, reference.AddRequests(r, reference.RandomRows(r, window, books, 2+h*8)), ids, true)
 		// The hours alternate between the rules of earlier releases and the current ones.
 		rules := collection.Rules{CPUOverWindow: h%4 == 1, Matching: collection.NameMatching(h % 2)}
 		record := postgres.HourRecord{Hour: window, State: collection.Final, Rules: &rules}
