@@ -26,3 +26,14 @@ SELECT link.cluster_id, link.uid, link.original_uid, CASE WHEN link.activated_at
  WHERE (last.deleted_at IS NULL OR last.deleted_at > link.restored_at)
    AND (link.activated_at = last.activated_at OR last.labels ->> 'velero.io/restore-name' <> '')
  ORDER BY link.id;
+
+-- After a link across namespaces without evidence, a backup of the record may be a new owner's.
+DELETE FROM restore_evidence AS e
+ USING subscription_restores AS link
+  JOIN subscription_restores AS earlier
+    ON earlier.cluster_id = link.cluster_id AND earlier.original_uid = link.original_uid AND earlier.id < link.id
+  JOIN subscription_namespaces AS source ON source.cluster_id = link.cluster_id AND source.subscription_uid = link.original_uid
+  JOIN subscription_namespaces AS target ON target.cluster_id = link.cluster_id AND target.subscription_uid = earlier.uid
+ WHERE (e.cluster_id, e.uid) = (link.cluster_id, link.uid)
+   AND source.namespace_uid <> target.namespace_uid
+   AND NOT EXISTS (SELECT FROM restore_evidence AS proof WHERE proof.cluster_id = e.cluster_id AND proof.uid = earlier.uid);

@@ -15,7 +15,8 @@ const AnnotationTargetGate = "finops.stakater.com/target-gate"
 
 // AnnotationRestoredFrom on a Subscription is the uid of an earlier Subscription in a
 // namespace of the same name. It confirms that a recreated namespace has the same
-// owner, so that it keeps its account and its billing history.
+// owner, so that it keeps its account and its billing history. On a Namespace it is the
+// uid of the earlier namespace, or "true".
 const AnnotationRestoredFrom = "finops.stakater.com/restored-from"
 
 // SubscriptionSpec is the desired state of a Subscription.

@@ -1,6 +1,8 @@
 package objects
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
@@ -27,6 +29,16 @@ func RestoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
 	}
 	if at := s.Status.DeactivatedAt; at != nil {
 		c.DeactivatedAt = at.UTC()
+	}
+	return c
+}
+
+// WithNamespaceEvidence adds the evidence of a restore that is on the candidate's Namespace.
+func WithNamespaceEvidence(c postgres.RestoreCandidate, ns metav1.Object) postgres.RestoreCandidate {
+	from := ns.GetAnnotations()[v1alpha1.AnnotationRestoredFrom]
+	c.Labelled = c.Labelled || from == "true" || ns.GetLabels()[veleroRestoreLabel] != ""
+	if from != "true" {
+		c.NamespaceRestoredFrom = from
 	}
 	return c
 }

@@ -27,3 +27,11 @@ func BackfillNamespaces(ctx context.Context, db DB, clusterID string, listedAt t
 		"cluster_id": clusterID, "listed_at": listedAt, "names": names, "uids": uids, "created": created,
 	}))
 }
+
+// NamespacesJoined reports whether two Subscriptions are in different namespaces that a
+// restore has joined into one account.
+func NamespacesJoined(ctx context.Context, db DB, clusterID, uid, otherUID string) (bool, error) {
+	return One[bool](ctx, db, NewQuery("compare the accounts of two Subscriptions", sqlFile("namespaces_joined"), pgx.StrictNamedArgs{
+		"cluster_id": clusterID, "uids": []string{uid, otherUID},
+	}))
+}

@@ -29,10 +29,12 @@ type RestoreCandidate struct {
 	ActivatedAt       time.Time `json:"activated_at,omitzero"`
 	DeactivatedAt     time.Time `json:"deactivated_at,omitzero"`
 
-	// Labelled (by a backup tool), RestoredFrom (the uid in an annotation) and a recorded
-	// ActivatedAt are evidence of a restore. Only the platform may set them.
-	Labelled     bool   `json:"labelled"`
-	RestoredFrom string `json:"restored_from"`
+	// Labelled (the object or its namespace is marked as restored), the uids in their
+	// annotations and a recorded ActivatedAt are evidence of a restore. Only the platform may
+	// set them. NamespaceRestoredFrom requires NamespaceUID.
+	Labelled              bool   `json:"labelled"`
+	RestoredFrom          string `json:"restored_from"`
+	NamespaceRestoredFrom string `json:"namespace_restored_from"`
 
 	// The object's namespace, if the caller can read it. Its creation is on the billing clock.
 	NamespaceUID       string    `json:"namespace_uid,omitempty"`
@@ -62,7 +64,8 @@ type Adoption struct {
 	// UndecidedUID is the matching record if the ownership is unknown.
 	UndecidedUID string
 
-	// UnknownOrigin means that RestoredFrom names no other Subscription of the namespace.
+	// UnknownOrigin means that RestoredFrom names no other Subscription of the namespace, or
+	// NamespaceRestoredFrom no earlier namespace of its name.
 	UnknownOrigin bool
 }
 
@@ -120,7 +123,7 @@ func AdoptSubscriptions(
 
 func withEvidence(candidates []RestoreCandidate) []RestoreCandidate {
 	return slices.DeleteFunc(slices.Clone(candidates), func(c RestoreCandidate) bool {
-		return !c.Labelled && c.RestoredFrom == "" && c.ActivatedAt.IsZero()
+		return !c.Labelled && c.RestoredFrom == "" && c.NamespaceRestoredFrom == "" && c.ActivatedAt.IsZero()
 	})
 }
 

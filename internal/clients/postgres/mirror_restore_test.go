@@ -180,6 +180,7 @@ func TestAdoptAcrossNamespaces(t *testing.T) {
 	labelled := func(c *candidate) { c.Labelled = true }
 	withStatus := func(c *candidate) { c.ActivatedAt = restoreHour(1) }
 	from := func(uid string) func(*candidate) { return func(c *candidate) { c.RestoredFrom = uid } }
+	namespaceFrom := func(uid string) func(*candidate) { return func(c *candidate) { c.NamespaceRestoredFrom = uid } }
 
 	db := pgtest.Database(t)
 	for name, tc := range map[string]struct {
@@ -199,6 +200,12 @@ func TestAdoptAcrossNamespaces(t *testing.T) {
 		"AnnotationTooLate":    {records{open, in(current, webRecord(uidD, 5, 0))}, from(uidA), "-  [annotation] false"},
 		"AnnotationElsewhere":  {records{open, elsewhere}, from(uidB), "- Other [] true"},
 		"AnnotationNotAUID":    {records{open}, from("true"), "- Other [] true"},
+		"NamespaceAnnotation":  {records{open}, namespaceFrom(first), "A Same [annotation] false"},
+		"NamespaceNoNamesake":  {records{sibling}, namespaceFrom(first), "-  [annotation] false"},
+		"NamespaceElsewhere":   {records{open, elsewhere}, namespaceFrom(second), "- Other [] true"},
+		"NamespaceNotAUID":     {records{open}, namespaceFrom("yes"), "- Other [] true"},
+		"UnboundByCollector":   {records{unbound, elsewhere}, func(c *candidate) { c.NamespaceUID = "" }, "- Unknown [] false"},
+		"NoNamespaceRecorded":  {records{unbound}, func(c *candidate) { c.NamespaceUID = "" }, "A Same [] false"},
 		"UnboundAndOlder":      {records{unbound}, func(c *candidate) { c.NamespaceCreatedAt = restoreHour(3) }, "- Other [] false"},
 		"UnboundAndYounger":    {records{unbound}, func(c *candidate) { c.NamespaceCreatedAt = restoreHour(-1) }, "A Same [] false"},
 		"StatusOfSameOwner":    {records{in(first, webRecord(uidA, 1, 2)), in(first, webRecord(uidB, 3, 0))}, withStatus, "B Same [status] false"},
@@ -232,6 +239,21 @@ func TestAdoptAcrossNamespaces(t *testing.T) {
 		if _, err := db.Pool.Exec(t.Context(), "INSERT INTO subscription_restores (cluster_id, uid, original_uid, restored_at) VALUES ($1, $2, $3, $4)",
 			cluster, uidD, uidA, aprilNoon); err != nil {
 			t.Fatal(err)
+		}
+		// Nor is a backup of that object. With its status it keeps the record, or its hours would be billed again.
+		for activation, want := range []string{"", uidA} {
+			c := webCandidate(uidC, activation, 0)
+			c.Labelled, c.NamespaceUID = true, current
+			results, err := postgres.AdoptSubscriptions(t.Context(), db.Pool, cluster, aprilNoon, []candidate{c})
+			if err != nil || results[uidC].UID != want {
+				t.Errorf("the backup continues %q, want %q; error %v", results[uidC].UID, want, err)
+			}
+		}
+		var evidence int
+		if err := db.Pool.QueryRow(t.Context(), `
+			WITH unlinked AS (DELETE FROM subscription_restores WHERE cluster_id = $1 AND uid = $2)
+			SELECT count(*) FROM restore_evidence WHERE cluster_id = $1`, cluster, uidC).Scan(&evidence); err != nil || evidence != 0 {
+			t.Errorf("got %d rows of evidence, want none; error %v", evidence, err)
 		}
 		for _, want := range []postgres.Ownership{postgres.OtherAccount, postgres.SameAccount} {
 			c := webCandidate(uidD, 1, 0)

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -192,4 +193,35 @@ func TestNewOwnerIsNotAdopted(t *testing.T) {
 	s.wantFinalTotal(namesake, 50) // 13:10 to 17:10.
 	s.wantMissing(postgres.MissingCounts{Settled: 1})
 	s.checkInvariants(nil, "2026-04-01T18:00:00Z")
+
+	s.wantEventReasons("sub RestoreUndecided", "sub SettledFromDatabase", "sub SubscriptionVanished")
+	var visible corev1.EventList
+	s.must(s.api.List(t.Context(), &visible, client.InNamespace(s.namespace)))
+	if len(visible.Items) != 1 || visible.Items[0].InvolvedObject.UID != namesake.UID {
+		t.Errorf("Events in the namespace: want only the new owner's, got %v", visible.Items)
+	}
+}
+
+// A namesake in a recreated namespace is billed as new from 12:10. The former record still
+// pays its closing tick at 12:20.
+func TestNamesakeDoesNotSupersede(t *testing.T) {
+	for name, change := range map[string]string{
+		"LateEvidence":     "INSERT INTO restore_evidence (cluster_id, uid, original_uid, kind) VALUES ($1, $2, $3, 'annotation')",
+		"UnknownNamespace": "DELETE FROM subscription_namespaces WHERE cluster_id = $1 AND subscription_uid <> $2 AND subscription_uid = $3",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, former := newHourlyScenario(t)
+			s.settings.VanishedGracePeriod = 0
+			s.vanish("sub")
+			namesake := s.createSubscription("sub", "hourly", "2026-04-01T12:10:00Z")
+			s.storeVersion("sub", "2026-04-01T12:10:00Z")
+			s.exec("INSERT INTO subscription_namespaces (cluster_id, subscription_uid, namespace_uid) SELECT DISTINCT cluster_id, uid, uid FROM subscriptions")
+			_, err := s.db.Pool.Exec(t.Context(), change, s.cluster, namesake.UID, former.UID)
+			s.must(err)
+
+			s.mustRun("2026-04-01T16:00:00Z")
+			s.wantFinalTotal(former, 30) // 10:20 to 12:20.
+			s.wantEventReasons("sub SettledFromDatabase", "sub SubscriptionVanished")
+		})
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
@@ -65,8 +66,8 @@ func settledNotice(s *subscriptionState) missingNotice {
 		"all charges are final; the Subscription was deactivated at "+s.period.DeactivatedAt.Format(time.RFC3339))}
 }
 
-// reportMissing emits the events about missing Subscriptions. Their namespace may
-// be gone too, so the CostJob gets a summary for each reason.
+// reportMissing emits the events about missing Subscriptions, and a summary for each
+// reason on the CostJob.
 func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotice) {
 	var examples []missingNotice
 	counts := map[string]int{}
@@ -79,8 +80,8 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 		if counts[reason] > maxReported {
 			continue
 		}
-		if err := r.events.Create(ctx, n.about, n.event); err != nil {
-			r.log.Info("cannot emit an event; the namespace may be gone", "reason", reason, "error", err.Error())
+		if err := r.events.CreateIn(ctx, r.namespaceFor(n), n.about, n.event); err != nil {
+			r.log.Info("cannot emit an event", "reason", reason, "error", err.Error())
 		}
 	}
 	if r.costJob == nil {
@@ -94,6 +95,18 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 		}
 		r.events.Emit(ctx, *r.costJob, summary)
 	}
+}
+
+// namespaceFor returns the namespace of a notice's event. That of a missing Subscription may
+// be gone or have a new owner, which a collector cannot find out.
+func (r eventReporter) namespaceFor(n missingNotice) string {
+	switch {
+	case n.event.Reason == reasonRestoreUndecided: // The object exists.
+		return n.about.Namespace
+	case r.costJob != nil:
+		return r.costJob.Namespace
+	}
+	return metav1.NamespaceSystem
 }
 
 // reportMissingParked reports the missing Subscriptions with a charge that is withheld

@@ -201,7 +201,7 @@ func (s *scenario) watermarks() []string {
 func (s *scenario) events() []string {
 	s.Helper()
 	var list corev1.EventList
-	s.must(s.api.List(s.Context(), &list, client.InNamespace(s.namespace)))
+	s.must(s.api.List(s.Context(), &list, client.MatchingFields{"involvedObject.namespace": s.namespace}))
 	reasons := make([]string, 0, len(list.Items))
 	for _, e := range list.Items {
 		reasons = append(reasons, e.InvolvedObject.Name+" "+e.Reason)

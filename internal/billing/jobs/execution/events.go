@@ -65,18 +65,28 @@ func (w EventWriter) Emit(ctx context.Context, about corev1.ObjectReference, e E
 
 // Create creates an event in the namespace of the object.
 func (w EventWriter) Create(ctx context.Context, about corev1.ObjectReference, e Event) error {
+	return w.CreateIn(ctx, about.Namespace, about, e)
+}
+
+// CreateIn creates an event in a namespace that need not be the object's.
+func (w EventWriter) CreateIn(ctx context.Context, namespace string, about corev1.ObjectReference, e Event) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Timeout)
 	defer cancel()
 
 	at := metav1.NewTime(w.Clock.Now())
-	err := w.Client.Create(ctx, &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: about.Namespace, GenerateName: about.Name + "."},
+	event := &corev1.Event{
+		ObjectMeta:     metav1.ObjectMeta{Namespace: namespace, GenerateName: about.Name + "."},
 		InvolvedObject: about,
 		Type:           e.Type, Reason: e.Reason, Message: e.Message,
 		Source:         corev1.EventSource{Component: w.Component},
 		FirstTimestamp: at, LastTimestamp: at, Count: 1,
-	})
-	if err != nil {
+	}
+	if namespace != about.Namespace {
+		// The API server accepts another namespace only with the fields of events.k8s.io.
+		event.EventTime, event.Action = metav1.NewMicroTime(at.Time), e.Reason
+		event.ReportingController, event.ReportingInstance = w.Component, w.Component
+	}
+	if err := w.Client.Create(ctx, event); err != nil {
 		return fmt.Errorf("cannot create an event for %s %s/%s: %w", about.Kind, about.Namespace, about.Name, err)
 	}
 	return nil

@@ -1,12 +1,15 @@
--- Stores the evidence that candidates come from a backup, and returns those whose annotation names no other Subscription of
--- their namespace.
-WITH candidate AS (
+-- Stores the evidence that candidates come from a backup, and returns those with an annotation that names no other Subscription
+-- of their namespace, or no earlier namespace of its name.
+WITH joined AS MATERIALIZED (
+{{namespace_accounts}}
+), candidate AS (
     -- The controller copies the recorded activation to a linked object, so only the time that it had before counts.
     SELECT given.*, link.original_uid AS linked_uid, link.restored_at,
            CASE WHEN link.uid IS NULL THEN given.activated_at ELSE link.activated_at END AS restored_activation
       FROM jsonb_to_recordset(@candidates::jsonb) AS given (
            uid uuid, namespace text, name text, offering_namespace text, offering_name text, parent_namespace text,
-           parent_name text, activated_at timestamptz, labelled boolean, restored_from text)
+           parent_name text, activated_at timestamptz, labelled boolean, restored_from text, namespace_uid uuid,
+           namespace_restored_from text)
       LEFT JOIN subscription_restores AS link ON link.cluster_id = @cluster_id AND link.uid = given.uid
 ), annotated AS (
     SELECT candidate.uid,
@@ -18,6 +21,22 @@ WITH candidate AS (
       FROM candidate
      CROSS JOIN LATERAL (SELECT CASE WHEN restored_from ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN restored_from::uuid END) AS named (uid)
      WHERE restored_from <> ''
+     UNION ALL
+    -- Any Subscription of the earlier namespace stands for it.
+    SELECT candidate.uid,
+           (SELECT bound.subscription_uid
+              FROM subscription_namespaces AS bound
+              LEFT JOIN subscription_restores AS link ON link.cluster_id = @cluster_id AND link.uid = bound.subscription_uid
+             WHERE bound.cluster_id = @cluster_id AND bound.namespace_uid = named.uid AND named.uid <> candidate.namespace_uid
+               AND EXISTS (SELECT FROM subscriptions AS s
+                            WHERE s.cluster_id = @cluster_id AND s.namespace = candidate.namespace
+                              AND s.uid = coalesce(link.original_uid, bound.subscription_uid))
+             ORDER BY bound.subscription_uid
+             LIMIT 1)
+      FROM candidate
+     CROSS JOIN LATERAL (SELECT CASE WHEN namespace_restored_from ~* '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
+                                     THEN namespace_restored_from::uuid END) AS named (uid)
+     WHERE namespace_restored_from <> ''
 ), inferred AS (
     SELECT candidate.uid, found.*
       FROM candidate
@@ -49,16 +68,23 @@ WITH candidate AS (
             ORDER BY s.first_id DESC
             LIMIT 1) AS found
      WHERE candidate.uid NOT IN (SELECT uid FROM annotated WHERE original_uid IS NOT NULL)
+       -- Once a record is linked across accounts, a backup of it may be the new owner's.
+       AND (SELECT count(DISTINCT coalesce(joined.account_uid, bound.namespace_uid)) < 2
+              FROM subscription_namespaces AS bound
+              LEFT JOIN joined USING (namespace_uid)
+             WHERE bound.cluster_id = @cluster_id
+               AND bound.subscription_uid = ANY (found.original_uid || ARRAY(
+                       SELECT uid FROM subscription_restores WHERE cluster_id = @cluster_id AND original_uid = found.original_uid)))
 ), evidence AS (
     SELECT uid, original_uid, 'annotation' AS kind FROM annotated WHERE original_uid IS NOT NULL
      UNION ALL
     SELECT uid, original_uid, kind FROM inferred
 ), added AS (
     INSERT INTO restore_evidence (cluster_id, uid, original_uid, kind)
-    SELECT DISTINCT ON (uid) @cluster_id, uid, original_uid, kind
+    SELECT DISTINCT ON (uid, original_uid) @cluster_id, uid, original_uid, kind
       FROM evidence AS e
      WHERE NOT EXISTS (SELECT FROM restore_evidence WHERE cluster_id = @cluster_id AND uid = e.uid AND original_uid = e.original_uid)
-     ORDER BY uid
+     ORDER BY uid, original_uid
         ON CONFLICT DO NOTHING
 )
 SELECT uid::text FROM annotated WHERE original_uid IS NULL;

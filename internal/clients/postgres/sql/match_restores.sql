@@ -54,8 +54,17 @@ SELECT DISTINCT ON (candidate.uid)
               WHEN s.uid IN (SELECT uid FROM claimed) OR bound.namespace_uid IN (SELECT namespace_uid FROM claimed) THEN 'Same'
               -- A record that has ended is matched only by its activation time, so that it is not billed again.
               WHEN s.deactivated_at IS NOT NULL OR s.deleted_at IS NOT NULL THEN 'Same'
+              -- The status of a record that is linked across accounts is no evidence, but its hours must not be billed again.
+              WHEN link.uid IS NULL AND candidate.activated_at = ANY (s.activated_at || ARRAY(
+                       SELECT activated_at FROM subscription_restores WHERE cluster_id = @cluster_id AND original_uid = s.uid)) THEN 'Same'
               WHEN bound.namespace_uid IS NULL THEN
-                   CASE WHEN own.namespace_uid IS NULL OR named.first_recorded >= candidate.namespace_created_at THEN 'Same' ELSE 'Other' END
+                   CASE
+                   WHEN named.first_recorded >= candidate.namespace_created_at THEN 'Same'
+                   WHEN own.namespace_uid IS NOT NULL THEN 'Other'
+                   -- Waiting for the controller helps only if it records namespaces.
+                   WHEN EXISTS (SELECT FROM subscription_namespaces WHERE cluster_id = @cluster_id) THEN 'Unknown'
+                   ELSE 'Same'
+                   END
               WHEN (SELECT account_uid FROM joined WHERE namespace_uid = bound.namespace_uid)
                    IN (SELECT account_uid FROM claimed JOIN joined USING (namespace_uid)) THEN 'Same'
               WHEN own.namespace_uid IS NULL THEN 'Unknown'

@@ -1,6 +1,3 @@
-WITH joined AS MATERIALIZED (
-{{namespace_accounts}}
-)
 SELECT u.uid::text AS uid, v.namespace, v.name, v.offering_namespace, v.offering_name, v.activated_at, v.deactivated_at,
        coalesce(v.spec -> 'usageSources', '[]') AS usage_sources,
        history.released,
@@ -32,8 +29,8 @@ SELECT u.uid::text AS uid, v.namespace, v.name, v.offering_namespace, v.offering
                         AND window_start > coalesce(w.finalized_through, '-infinity')
                         AND NOT finalized) AS provisional
   -- A later record that should have continued this one: it was restored with its status, or activated while this one
-  -- had no deactivation and in the same account. Releases without subscription_restores billed such an object under its
-  -- own uid.
+  -- had no deactivation and in the same namespace. Releases without subscription_restores billed such an object under its
+  -- own uid. A new Subscription in a recreated namespace does not pay for the time before it, even if the accounts are joined.
   LEFT JOIN LATERAL (SELECT s.uid, s.activated_at
                        FROM subscriptions AS s
                       WHERE s.cluster_id = u.cluster_id AND s.namespace = v.namespace AND s.name = v.name
@@ -42,10 +39,11 @@ SELECT u.uid::text AS uid, v.namespace, v.name, v.offering_namespace, v.offering
                             (v.offering_namespace, v.offering_name, v.parent_namespace, v.parent_name)
                         AND (s.activated_at = v.activated_at
                              OR (history.deactivation_id IS NULL OR s.id < history.deactivation_id)
-                                AND (SELECT count(DISTINCT coalesce(joined.account_uid, bound.namespace_uid)) < 2
-                                       FROM subscription_namespaces AS bound
-                                       LEFT JOIN joined USING (namespace_uid)
-                                      WHERE bound.cluster_id = u.cluster_id AND bound.subscription_uid IN (s.uid, u.uid)))
+                                AND NOT EXISTS (SELECT FROM subscription_namespaces AS later
+                                                  LEFT JOIN subscription_namespaces AS own
+                                                    ON own.cluster_id = u.cluster_id AND own.subscription_uid = u.uid
+                                                 WHERE later.cluster_id = u.cluster_id AND later.subscription_uid = s.uid
+                                                   AND later.namespace_uid IS DISTINCT FROM own.namespace_uid))
                         AND NOT EXISTS (SELECT FROM subscriptions AS earlier
                                          WHERE earlier.cluster_id = s.cluster_id AND earlier.uid = s.uid
                                            AND earlier.id < history.first_id)

@@ -30,7 +30,7 @@ type Doubt struct {
 	// that there is no evidence of a restore.
 	OtherAccount bool
 
-	// UnknownOrigin means that its annotation names no Subscription of its namespace.
+	// UnknownOrigin means that its annotation, or its namespace's, names no earlier object.
 	UnknownOrigin bool
 }
 
@@ -38,8 +38,8 @@ type Doubt struct {
 type lookup struct {
 	Doubt
 
-	labelled     bool
-	restoredFrom string
+	labelled                            bool
+	restoredFrom, namespaceRestoredFrom string
 }
 
 // errAccountUnknown means that the caller of Adopt left out a namespace that was needed.
@@ -67,8 +67,8 @@ func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restor
 	return m.restores[c.UID], err
 }
 
-// NeedsNamespace reports whether Adopt would compare c with an open record, for which it
-// needs the uid of c's namespace.
+// NeedsNamespace reports whether Adopt would compare c with an open record or an earlier
+// namespace, for which it needs the uid of c's namespace.
 func (m *Mirror) NeedsNamespace(ctx context.Context, c postgres.RestoreCandidate) bool {
 	if m == nil {
 		return false
@@ -76,7 +76,7 @@ func (m *Mirror) NeedsNamespace(ctx context.Context, c postgres.RestoreCandidate
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	_, err := m.ensureLoaded(ctx) // Adopt reports the error.
-	return err == nil && m.mayMatch(c) && m.hasOpenRecord(c)
+	return err == nil && m.mayMatch(c) && (m.hasOpenRecord(c) || c.NamespaceRestoredFrom != "")
 }
 
 // Doubt returns, from memory, what Adopt could not confirm about an object.
@@ -94,7 +94,7 @@ func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 	uid := m.originalUID(c.UID)
 	last, queried := m.lookups[c.UID]
 	switch {
-	case c.RestoredFrom != last.restoredFrom, queried && c.Labelled != last.labelled:
+	case c.RestoredFrom != last.restoredFrom, c.NamespaceRestoredFrom != last.namespaceRestoredFrom, queried && c.Labelled != last.labelled:
 		return true
 	case m.subscriptions.byUID[uid].ActivatedAt != nil:
 		return !queried && m.restores[c.UID].lacksEvidence
@@ -132,7 +132,7 @@ func (m *Mirror) cacheAdoption(c *postgres.RestoreCandidate, result postgres.Ado
 	}
 	m.lookups[c.UID] = lookup{
 		Doubt:    Doubt{OtherAccount: result.Ownership == postgres.OtherAccount, UnknownOrigin: result.UnknownOrigin},
-		labelled: c.Labelled, restoredFrom: c.RestoredFrom,
+		labelled: c.Labelled, restoredFrom: c.RestoredFrom, namespaceRestoredFrom: c.NamespaceRestoredFrom,
 	}
 }
 
@@ -163,6 +163,17 @@ func (m *Mirror) completeRestores(ctx context.Context, uids []string) error {
 			}
 		}, postgres.CompleteRestores(ctx, pool, m.clusterID, at, uids...)
 	})
+}
+
+// NamespacesJoined reports whether two Subscriptions are in different namespaces that a
+// restore has joined into one account. It always runs a query.
+func (m *Mirror) NamespacesJoined(ctx context.Context, uid, otherUID string) (bool, error) {
+	var joined bool
+	err := m.execute(ctx, func(pool *pgxpool.Pool, _ time.Time) (_ func(), err error) {
+		joined, err = postgres.NamespacesJoined(ctx, pool, m.clusterID, uid, otherUID)
+		return func() {}, err
+	})
+	return joined, err
 }
 
 // OriginalUID returns, from memory, the uid under which an object is recorded.

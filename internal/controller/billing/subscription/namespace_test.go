@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -112,14 +113,24 @@ func TestRecreatedNamespace(t *testing.T) {
 		r.awaitQuery(backup, namespaceUIDQuery, former)
 	})
 
+	for name, metadata := range map[string]string{
+		"NamespaceUID":   `"annotations":{"finops.stakater.com/restored-from":"` + former + `"}`,
+		"NamespaceTrue":  `"annotations":{"finops.stakater.com/restored-from":"true"}`,
+		"NamespaceLabel": `"labels":{"velero.io/restore-name":"nightly"}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, backup := setUp(t)
+			ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.ns}}
+			if err := r.Patch(t.Context(), ns, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{`+metadata+`}}`))); err != nil {
+				t.Fatal(err)
+			}
+			r.wantContinued(r.restore(backup), backup)
+		})
+	}
+
 	t.Run("WithoutEvidence", func(t *testing.T) {
 		r, backup := setUp(t)
-		// With a condition, the controller does not wait for a status.
-		s := r.restore(backup)
-		r.restoreStatus(s, &v1alpha1.Subscription{Status: v1alpha1.SubscriptionStatus{Conditions: []metav1.Condition{
-			{Type: "Example", Status: metav1.ConditionTrue, Reason: "Example", LastTransitionTime: metav1.Now()},
-		}}})
-		r.awaitState(s, billed)
+		s := r.recompose(backup)
 		r.awaitQuery(s, "SELECT count(DISTINCT uid)::text FROM subscriptions WHERE activated_at IS NOT NULL AND uid::text = $1", "1")
 		if !s.Status.ActivatedAt.Time.Equal(r.clock.Now()) {
 			t.Errorf("activated at %v, want %v", s.Status.ActivatedAt, r.clock.Now())
@@ -139,4 +150,38 @@ func TestRecreatedNamespace(t *testing.T) {
 		}
 		r.awaitQuery(s, evidence, "annotation")
 	})
+}
+
+// recompose creates an object again without evidence of a restore, and waits until it is billed.
+func (r *fixture) recompose(backup *v1alpha1.Subscription) *v1alpha1.Subscription {
+	r.t.Helper()
+	s := r.restore(backup)
+	// With a condition, the controller does not wait for a status.
+	r.restoreStatus(s, &v1alpha1.Subscription{Status: v1alpha1.SubscriptionStatus{Conditions: []metav1.Condition{
+		{Type: "Example", Status: metav1.ConditionTrue, Reason: "Example", LastTransitionTime: metav1.Now()},
+	}}})
+	r.awaitState(s, billed)
+	return s
+}
+
+// The root and the vm are billed as new and get a new root. The disk keeps the old one, and
+// its status joins the accounts.
+func TestRestoreUnderRecomposedRoot(t *testing.T) {
+	r := start(t)
+	backup := r.lostFamily()
+	if _, err := r.pool.Exec(t.Context(), "UPDATE subscription_namespaces SET namespace_uid = md5('former')::uuid"); err != nil {
+		t.Fatal(err)
+	}
+	r.recompose(backup["root"])
+	vm := r.recompose(backup["vm"])
+	r.awaitQuery(vm, "SELECT count(DISTINCT uid)::text FROM subscriptions WHERE activated_at IS NOT NULL AND uid::text = $1", "1")
+	disk := r.restore(backup["disk"])
+	r.restoreStatus(disk, backup["disk"])
+	r.wantContinued(disk, backup["disk"])
+
+	r.clock.SetTime(r.clock.Now().Add(48 * time.Hour))
+	r.awaitReconciles(10)
+	r.awaitState(disk, billed)
+	r.forceDelete(vm)
+	r.awaitState(disk, deactivated("CompatibilityRequirementNotMet"))
 }

@@ -75,18 +75,26 @@ func (e *external) adopt(ctx context.Context, s *v1alpha1.Subscription) error {
 	}
 	e.restore, e.adoptErr = e.mirror.Adopt(ctx, c)
 	e.warnOfDoubt(s)
-	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || c.Labelled || c.RestoredFrom != "") {
+	if s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil && (e.restored() || objects.RestoredByVelero(s) || c.RestoredFrom != "") {
 		return errors.Wrap(e.adoptErr, "cannot look up the record of the restored Subscription")
 	}
 	return nil
 }
 
-// restoreCandidate reads the namespace without the cache, which may still hold an earlier
-// one of that name. A link is permanent.
+// restoreCandidate rereads the namespace before a query, because the cache may still hold
+// an earlier one of that name. A link is permanent.
 func (c *connector) restoreCandidate(ctx context.Context, s *v1alpha1.Subscription) (postgres.RestoreCandidate, error) {
 	candidate := objects.RestoreCandidate(s)
-	if !c.mirror.NeedsNamespace(ctx, candidate) {
+	if c.mirror == nil {
 		return candidate, nil
+	}
+	cached := &metav1.PartialObjectMetadata{}
+	cached.SetGroupVersionKind(namespaceKind)
+	if err := c.cached.Get(ctx, client.ObjectKey{Name: s.Namespace}, cached); client.IgnoreNotFound(err) != nil {
+		return candidate, errors.Wrap(err, "cannot read the namespace to check whether the Subscription was restored")
+	}
+	if assumed := objects.WithNamespaceEvidence(candidate, cached); !c.mirror.NeedsNamespace(ctx, assumed) {
+		return assumed, nil
 	}
 	ns := &metav1.PartialObjectMetadata{}
 	ns.SetGroupVersionKind(namespaceKind)
@@ -97,14 +105,14 @@ func (c *connector) restoreCandidate(ctx context.Context, s *v1alpha1.Subscripti
 	if c.businessTime != nil {
 		candidate.NamespaceCreatedAt = c.businessTime(ns.CreationTimestamp.Time)
 	}
-	return candidate, nil
+	return objects.WithNamespaceEvidence(candidate, ns), nil
 }
 
 // warnOfDoubt emits one warning for an object that may have been restored, but lacks the
 // evidence. A new owner of the namespace reads it, so it tells nothing about the record.
 func (e *external) warnOfDoubt(s *v1alpha1.Subscription) {
 	const fix = "if the namespace was restored from a backup, set the annotation " + v1alpha1.AnnotationRestoredFrom +
-		" to the uid that the subscription had in the backup"
+		" on the subscription or the namespace to the uid that it had before"
 	warn := func(detail int, message string) {
 		if e.deduper.first(s.UID, reasonRestoreUnconfirmed, detail) {
 			e.record.Event(s, event.Warning(reasonRestoreUnconfirmed, errors.New(message)))
@@ -112,7 +120,7 @@ func (e *external) warnOfDoubt(s *v1alpha1.Subscription) {
 	}
 	switch doubt := e.mirror.Doubt(string(s.UID)); {
 	case doubt.UnknownOrigin:
-		warn(0, "the annotation is ignored, because it names no earlier subscription in a namespace of this name; "+fix)
+		warn(0, "the annotation is ignored, because it names no earlier namespace of this name or subscription in it; "+fix)
 	case doubt.OtherAccount && e.restored():
 		warn(1, "it continues a subscription of an earlier namespace of this name without evidence of a restore, and is billed to that account; "+
 			fix+"; otherwise delete it and create it again")

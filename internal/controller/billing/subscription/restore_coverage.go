@@ -17,7 +17,7 @@ import (
 // It returns the required Offerings whose provider is in the family according to the
 // database, but not according to status.compatibilityRoot. Either the provider's
 // status is not restored yet, or one of the two was restored during a database
-// outage and got a new root.
+// outage and got a new root. It also returns those that are covered under a recreated root.
 func (e *external) restoredCoverage(ctx context.Context, in gate.Input) []ref.Key {
 	listed, err := in.Family.Get()
 	if err != nil || listed == nil || !in.Self.Active() {
@@ -30,8 +30,36 @@ func (e *external) restoredCoverage(ctx context.Context, in gate.Input) []ref.Ke
 		}
 		return !slices.ContainsFunc(e.mirror.Providers(of.UID, offering), func(recorded family.Member) bool {
 			return e.coversAfterRestore(ctx, of, recorded)
-		})
+		}) && !e.coveredUnderNewRoot(ctx, of, offering)
 	})
+}
+
+// coveredUnderNewRoot reports whether a restored member has a provider under a root that was
+// activated as new in a recreated namespace, before the accounts were joined. It does not use
+// the records of the former providers, which end when they are settled as missing.
+func (e *external) coveredUnderNewRoot(ctx context.Context, of family.Member, offering ref.Key) bool {
+	ancestors := map[ref.Key]family.Member{}
+	if !e.restored() || e.addAncestors(ctx, ancestors, of) != nil {
+		return false
+	}
+	var root string
+	for _, m := range ancestors {
+		if m.Parent.IsZero() {
+			root = m.Root
+		}
+	}
+	if root == "" || root == of.Root {
+		return false
+	}
+	known, removed := map[ref.Key]family.Member{}, e.tombstones.parents(ctx)
+	if e.addProviders(ctx, e.cached, known, of, root, offering, removed) != nil {
+		return false
+	}
+	if _, covered := newFamily(root, known, removed).Provider(of, offering); !covered {
+		return false
+	}
+	joined, err := e.mirror.NamespacesJoined(ctx, of.Root, root)
+	return joined || err != nil // A database outage must not cause a deactivation.
 }
 
 // coversAfterRestore reports whether a provider that the database records as active

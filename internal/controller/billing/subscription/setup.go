@@ -70,7 +70,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(f.forOffering), builder.WithPredicates(offeringChanged())).
 		Watches(&v1alpha1.CostJob{}, handler.EnqueueRequestsFromMapFunc(f.forCollector), builder.WithPredicates(collectorChanged())).
 		Watches(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(f.forNamespace), builder.OnlyMetadata,
-			builder.WithPredicates(predicate.And(notCreated(), predicate.LabelChangedPredicate{}))).
+			builder.WithPredicates(predicate.And(notCreated(), predicate.Or(predicate.Predicate(predicate.LabelChangedPredicate{}), restoredFromChanged())))).
 		WatchesRawSource(watches).
 		WatchesRawSource(m.RequeueOnRecovery(f.all)).
 		WatchesRawSource(releaser.source()).

@@ -276,4 +276,10 @@ func notCreated() predicate.Predicate {
 	return predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }}
 }
 
+func restoredFromChanged() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return e.ObjectOld.GetAnnotations()[v1alpha1.AnnotationRestoredFrom] != e.ObjectNew.GetAnnotations()[v1alpha1.AnnotationRestoredFrom]
+	}}
+}
+
 func hasEnded(s *v1alpha1.Subscription) bool { return s.Status.DeactivatedAt != nil }
