@@ -39,6 +39,10 @@ type Batch struct {
 	// AbsentRequests are the resources that no row of a closed hour requests. If monitoring
 	// has lost those requests and they are billed, the rows are stored as provisional too.
 	AbsentRequests collection.Requests
+
+	// RequestHistory is how many earlier collected hours are searched for those requests,
+	// at least one.
+	RequestHistory int
 }
 
 // StoreResult holds the row counts of a [StoreHour] call.

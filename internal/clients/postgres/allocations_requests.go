@@ -28,6 +28,7 @@ func (b Batch) checkRequests(ctx context.Context, tx pgx.Tx) (lost, keep bool, e
 	if keep, err = One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_requests"), args)); err != nil || keep {
 		return keep, keep, err
 	}
+	args["history"] = max(b.RequestHistory, 1)
 	lost, err = One[bool](ctx, tx, NewQuery("", sqlFile("requests_lost"), args))
 	return lost, false, err
 }

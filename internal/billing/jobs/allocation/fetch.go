@@ -130,6 +130,7 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetchedHour {
 	f.batch.NoUsage = !slices.ContainsFunc(f.parts, func(s *spool) bool { return s.hasUsage })
 	if !f.batch.NoUsage && collection.Closed(h, r.pinned, r.now) {
 		f.batch.AbsentRequests = f.requests().Not()
+		f.batch.RequestHistory = max(r.Settings.Limits.BackfillHours, r.Settings.Limits.LookbackHours)
 	}
 	return f
 }
