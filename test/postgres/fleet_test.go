@@ -152,6 +152,25 @@ func TestFleet(t *testing.T) {
 		}
 	})
 
+	t.Run("adjustments add no remote queries", func(t *testing.T) {
+		const adjustments = 20
+		queries := func() int {
+			usDB.Correction(usWeb, "2027-02", "2027-02", "EUR", -1)
+			us.rowsSent()
+			run(0, "export --period 2027-02 --fleet=us-1")
+			n, err := strconv.Atoi(query(t, us.dsn("postgres"), "SELECT sum(calls) FROM pg_stat_statements WHERE query LIKE 'DECLARE%'"))
+			must(t, err)
+			return n
+		}
+		before := queries()
+		for range adjustments {
+			usDB.Correction(usWeb, "2027-02", "2027-02", "EUR", -1)
+		}
+		if after := queries(); after != before {
+			t.Errorf("the export sent %d queries, and %d with more adjustments", before, after)
+		}
+	})
+
 	// One of four core-hours pays a quarter of 8.00.
 	t.Run("an open month has its idle shares", func(t *testing.T) {
 		hour := billingtest.At("2027-03")
