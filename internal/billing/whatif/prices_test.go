@@ -58,6 +58,17 @@ func TestParsePricesIgnoresLayout(t *testing.T) {
 	}
 }
 
+func TestUnambiguousNumbersAreAccepted(t *testing.T) {
+	for spelling, plain := range map[string]string{"500000000.00": "500000000", "250000.000": "250000", "300.00": "300", "007": "7", "0900": "900"} {
+		if diff := cmp.Diff(parse(t, edited("250000", plain)), parse(t, edited("250000", spelling)), cmp.AllowUnexported(Prices{})); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", spelling, diff)
+		}
+	}
+	for _, zero := range []string{"0.00", "0.000", "00"} {
+		parse(t, edited("factorMilli: 1150", "absoluteMicros: "+zero))
+	}
+}
+
 // Each invalid price file is keyed by a part of its expected error.
 func TestParsePricesNamesTheMistake(t *testing.T) {
 	for want, file := range map[string]string{

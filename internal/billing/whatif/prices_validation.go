@@ -23,9 +23,9 @@ var (
 	plainDecimal = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?)?$`)
 )
 
-// YAML reads 300.000 and 300.00 as 300, and 0300 as the octal number 192. A single .0 is
-// how programs write a whole number.
-var misreadNumber = regexp.MustCompile(`^([0-9]+\.0{2,}|0[0-9]+)$`)
+// YAML reads 300.000 as 300, although the dot may separate thousands, and 0300 as the octal
+// number 192. Other spellings, such as 500000000.00 and 007, have only one value.
+var misreadNumber = regexp.MustCompile(`^([1-9][0-9]{0,2}\.000|0+[1-7][0-7]+)$`)
 
 // checkNumber refuses a whole number whose spelling suggests another value.
 func checkNumber(line int, key, value string) error {
