@@ -86,7 +86,9 @@ func (c *checker) doubleBilling(context.Context) Check {
 
 // leakCheck states how many hours the texts are based on.
 func leakCheck(summary unbilled.Summary, status Status, remedy string, texts ...string) Check {
-	if summary.Hours == 0 {
+	if summary.Unchecked > 0 {
+		texts = append(texts, fmt.Sprintf("%d more hours were not checked", summary.Unchecked))
+	} else if summary.Hours == 0 {
 		return newCheck(OK, "", "no usage was metered in the last 7 days")
 	}
 	return newCheck(status, remedy, "in %d final hours of the last 7 days, %s", summary.Hours, strings.Join(texts, "; "))

@@ -30,8 +30,8 @@ const (
 // would otherwise block all later ones.
 var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped}
 
-// check collects all warnings and all blockers, the reasons why the month cannot be
-// closed.
+// check collects all blockers, the reasons why the month cannot be closed, and all
+// warnings but those of checkUnbilled.
 func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
 	if earliest := d.Month.To.Add(d.Grace); d.Now.Before(earliest) {
 		d.blockf(ReasonMonthNotOver, d.Month.String(), "The month can be closed from %s: its end plus --grace %s.", earliest.Format(time.RFC3339), d.Grace)
@@ -52,7 +52,7 @@ func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []
 		return err
 	}
 	d.checkCurrencies()
-	return d.checkUnbilled(ctx, snap)
+	return nil
 }
 
 // blockf adds a blocker, or a warning if the request allows the reason.

@@ -78,6 +78,23 @@ func TestBlockers(t *testing.T) {
 	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), append([]string{"NoUsage 2027-01-20T10"}, releasedLeaks...)...)
 }
 
+// doctor calls Blockers and has its own check of unbilled usage.
+func TestBlockersDoNotCheckUnbilledUsage(t *testing.T) {
+	released(t).tampered("", func(snap *report.Snapshot) {
+		scans := func() int64 {
+			n, err := postgres.One[int64](t.Context(), snap.Tx, postgres.NewQuery("", "SELECT seq_scan + idx_scan FROM pg_stat_xact_user_tables WHERE relname = 'usage_claims'"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return n
+		}
+		before := scans()
+		if _, err := statements.Blockers(t.Context(), snap, closeRequest("2027-01")); err != nil || scans() != before {
+			t.Errorf("usage_claims was scanned %d times, want 0; error: %v", scans()-before, err)
+		}
+	})
+}
+
 // A close with several problems reports all of them and writes nothing.
 func TestRefusalListsEveryReason(t *testing.T) {
 	f := newFixture(t)

@@ -90,9 +90,13 @@ func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResul
 		if err != nil {
 			return err
 		}
-		result.Statements, result.Idle, result.Warnings = d.statements, d.idle.report(), d.warnings
-		if len(d.blockers) > 0 || q.DryRun {
+		if len(d.blockers) > 0 {
 			return bill.Refuse(d.blockers...)
+		}
+		d.checkUnbilled(ctx, snap)
+		result.Statements, result.Idle, result.Warnings = d.statements, d.idle.report(), d.warnings
+		if q.DryRun {
+			return nil
 		}
 		result.Created = true
 		return d.issue(ctx, snap, history.issued())

@@ -4,20 +4,35 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-// Warnings about usage that no Subscription pays for, or that several do.
+// Warnings about usage that no Subscription pays for, that several do, or that was not checked.
 const (
 	ReasonUsageUnbilled    = "UsageUnbilled"
 	ReasonUsageBilledTwice = "UsageBilledTwice"
+	ReasonUsageNotChecked  = "UsageNotChecked"
 )
 
-// checkUnbilled adds a warning for each meter and way in which its usage leaks.
-func (d *draft) checkUnbilled(ctx context.Context, snap *report.Snapshot) error {
-	summary, err := unbilled.Summarize(ctx, snap, d.Month, d.Now)
+// checkUnbilled adds a warning for each meter and way in which its usage leaks. A
+// warning must not prevent the close, so the check runs in a savepoint and its failure
+// is a warning too.
+func (d *draft) checkUnbilled(ctx context.Context, snap *report.Snapshot) {
+	var summary unbilled.Summary
+	err := pgx.BeginFunc(ctx, snap.Tx, func(savepoint pgx.Tx) (err error) {
+		nested := *snap
+		nested.Tx = savepoint
+		summary, err = unbilled.Summarize(ctx, &nested, d.Month, d.Now)
+		return err
+	})
+	if err != nil {
+		d.warnNotChecked(fmt.Sprintf("No hour was checked for unbilled usage: %v", err))
+		return
+	}
 	for _, f := range summary.Findings {
 		reason := ReasonUsageUnbilled
 		if f.Kind == unbilled.Doubled {
@@ -30,5 +45,14 @@ func (d *draft) checkUnbilled(ctx context.Context, snap *report.Snapshot) error 
 			})
 		}
 	}
-	return err
+	if summary.Unchecked > 0 {
+		d.warnNotChecked(fmt.Sprintf("%d of %d hours were not checked for unbilled usage", summary.Unchecked, summary.Unchecked+summary.Hours))
+	}
+}
+
+func (d *draft) warnNotChecked(text string) {
+	d.warnings = append(d.warnings, bill.Blocker{
+		Reason: ReasonUsageNotChecked, Subject: d.Month.String(),
+		Message: fmt.Sprintf("%s. Run unbilled --period %s.", text, d.Month),
+	})
 }

@@ -37,10 +37,15 @@ func kindOf(reason charge.LeakReason) Kind {
 	return Doubled
 }
 
+// maxSummaryRows bounds the allocations that Summarize reads for hours without valid
+// totals, because close holds the billing lock meanwhile. The last hour read may exceed it.
+const maxSummaryRows = 1_000_000
+
 // A Summary has the totals of a Report, but only examples of its items.
 type Summary struct {
-	Hours    int // The number of hours covered.
-	Findings []Finding
+	Hours     int // The number of hours covered.
+	Unchecked int // Hours left out: they exceed maxSummaryRows, or have only stale totals.
+	Findings  []Finding
 }
 
 // A Finding is the usage of one meter that leaks in one way.
@@ -100,11 +105,12 @@ type recordedClaim struct {
 	Meter       meter.Name
 	Measured    *big.Rat
 	Unbilled    charge.Leaks
+	Stale       bool
 }
 
 // Summarize covers the whole cluster. It takes the totals that the charge runs recorded,
-// which outlive retention. It reads allocations only for hours without them, and for the
-// last hour of each finding, which supplies the examples.
+// which outlive retention. It reads allocations only for the newest hours whose totals are
+// missing or stale, and for the last hour of each finding, which supplies the examples.
 func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Summary, error) {
 	hours, err := readHours(ctx, snap, period, now)
 	if err != nil {
@@ -123,43 +129,57 @@ func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, n
 	if err != nil {
 		return Summary{}, err
 	}
-	toRead, counted := t.addRecorded(hours, recorded)
+	toRead, summary := t.addRecorded(hours, recorded)
 	if err := t.addAllocations(ctx, toRead); err != nil {
 		return Summary{}, err
 	}
 	// An absurd cost stays capped: an error would keep the month from being closed.
-	return Summary{Hours: len(toRead) + counted, Findings: t.findings()}, nil
+	summary.Findings = t.findings()
+	return summary, nil
 }
 
-// addRecorded adds the recorded totals of all hours but those whose allocations must be
-// read. It returns the latter, and the number of hours added.
-func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim) (toRead []storedHour, added int) {
-	type finding struct {
-		meter meter.Name
-		kind  Kind
-	}
-	hasExample := map[finding]bool{}
+// addRecorded adds the valid recorded totals of all hours but those whose allocations must
+// be read. It returns the latter, and a Summary without findings.
+func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim) (toRead []storedHour, s Summary) {
+	var rows int64
+	hasExample := findingSet{}
 	for _, h := range slices.Backward(hours) {
 		claims := slices.DeleteFunc(recorded[h.Hour], func(c recordedClaim) bool { return c.Aggregation != h.Aggregation })
-		read := h.Final && len(claims) == 0
-		for _, c := range claims {
-			for _, l := range c.Unbilled {
-				if f := (finding{c.Meter, kindOf(l.Reason)}); h.Final && !hasExample[f] {
-					hasExample[f], read = true, true
-				}
+		valid := len(claims) > 0 && !slices.ContainsFunc(claims, func(c recordedClaim) bool { return c.Stale })
+		switch {
+		case valid && h.Final && hasExample.add(claims), !valid && h.Final && rows < maxSummaryRows:
+			toRead, rows = append(toRead, h), rows+h.CollectedRows
+			s.Hours++
+		case valid:
+			for _, c := range claims {
+				t.claims.Merge(charge.Claims{c.Meter: {Measured: c.Measured, Unclaimed: new(big.Rat), Unrated: new(big.Rat), Unbilled: c.Unbilled}})
 			}
+			s.Hours++
+		case h.Final || len(claims) > 0:
+			s.Unchecked++
 		}
-		if read {
-			toRead = append(toRead, h)
-			continue
-		}
-		for _, c := range claims {
-			t.claims.Merge(charge.Claims{c.Meter: {Measured: c.Measured, Unclaimed: new(big.Rat), Unrated: new(big.Rat), Unbilled: c.Unbilled}})
-		}
-		added += min(len(claims), 1)
 	}
 	slices.Reverse(toRead)
-	return toRead, added
+	return toRead, s
+}
+
+type findingKey struct {
+	meter meter.Name
+	kind  Kind
+}
+
+// A findingSet holds the findings that have an example.
+type findingSet map[findingKey]bool
+
+// add adds the findings of an hour and reports whether any is new.
+func (e findingSet) add(claims []recordedClaim) bool {
+	before := len(e)
+	for _, c := range claims {
+		for _, l := range c.Unbilled {
+			e[findingKey{c.Meter, kindOf(l.Reason)}] = true
+		}
+	}
+	return len(e) > before
 }
 
 func (t *tally) findings() []Finding {

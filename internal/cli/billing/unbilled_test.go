@@ -102,6 +102,39 @@ func TestCloseWarnsAboutLeaks(t *testing.T) {
 	wantTexts(t, stored, "UsageUnbilled", "UsageBilledTwice")
 }
 
+// Hours 0, 1 and 3 were charged after their totals were recorded, and hour 3 has no
+// allocations left. Hour 2 supplies the examples.
+func TestCloseIgnoresStaleTotals(t *testing.T) {
+	db, day := leakyCluster(t), billingtest.At("2027-01-20")
+	for n := range 4 {
+		db.Measured(day.Add(time.Duration(n)*time.Hour), "cpuHour", "1000")
+	}
+	db.Exec(`UPDATE usage_claims AS c SET aggregation = h.aggregation,
+		counted_at = CASE WHEN c.hour = '2027-01-20 02:00Z' THEN c.hour + '1h' ELSE c.hour - interval '1 second' END,
+		unbilled = '[{"reason": "NoSubscription", "pricebookId": 1, "quantity": "1000"}]' FROM allocation_hours AS h WHERE h.hour = c.hour`)
+	s := db.Subscription(billingtest.Subscription{Namespace: "restored", Name: "plan"})
+	db.Charge(s, billingtest.Charge{Hour: day, Meter: "cpuHour", Micros: 1}, billingtest.Charge{Hour: day.Add(3 * time.Hour), Meter: "cpuHour", Micros: 1})
+	out := runPlugin(t, db.DSN, "close", "--period", "2027-01", "--allow", "HoursMissing,ChargesNotFinal", "--dry-run").wantCode(t, 0)
+	wantTexts(t, out.stderr, "14.50 core-hours, 0.53 EUR, 32.00 JPY", "UsageNotChecked (2027-01): 1 of 4 hours were not checked")
+}
+
+func TestCloseWithoutCheckingAllUsage(t *testing.T) {
+	for name, tc := range map[string]struct{ sql, want string }{
+		"TooManyRows": {"UPDATE allocation_hours SET row_count = 600000 WHERE row_count > 0", "1 of 3 hours were not checked"},
+		"QueryFails":  {"ALTER TABLE provider_allocations RENAME pv_byte_hours TO renamed", "No hour was checked for unbilled usage: "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			db := leakyCluster(t)
+			db.Exec(tc.sql)
+			out := runPlugin(t, db.DSN, "close", "--period", "2027-01", "--issuer", "Platform", "--allow", "HoursMissing").wantCode(t, 0)
+			wantTexts(t, out.stderr, "UsageNotChecked (2027-01): "+tc.want)
+			stored, err := postgres.One[string](t.Context(), db.Pool, postgres.NewQuery("", "SELECT waived::text FROM billing_periods"))
+			noError(t, err)
+			wantTexts(t, stored, tc.want)
+		})
+	}
+}
+
 func wantTexts(t *testing.T, got string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
