@@ -110,7 +110,15 @@ func (b Booking) book(ctx context.Context, store *report.Store, op operation) (B
 
 func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op operation, stored []statement.Adjustment) error {
 	first := stored[0]
-	if same, err := op.repeats(ctx, snap, stored); err != nil || same && first.Reason == b.Reason {
+	same, err := op.repeats(ctx, snap, stored)
+	if err != nil {
+		return err
+	}
+	if same && first.Reason == b.Reason {
+		reversal, err := readAdjustments(ctx, snap, "a.reverses = @id AND a.item = 1", pgx.NamedArgs{"id": b.ID})
+		for _, a := range reversal {
+			b.warn(fmt.Sprintf("%s was reversed by %s; to book it again, use a new --id", b.ID, a.ID))
+		}
 		return err
 	}
 	return bill.Refuse(bill.Blocker{Reason: ReasonIDConflict, Subject: b.ID, Message: fmt.Sprintf(

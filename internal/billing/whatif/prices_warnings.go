@@ -64,7 +64,9 @@ func (in *inputs) omissions() (found []string) {
 				field, what = "meter "+string(source), "that usage"
 			}
 			switch omitted := replaced && !rerating.Charges(replacement.Terms, source); {
-			case omitted && (p.Complete || p.Named != nil):
+			case omitted && p.Named != nil:
+				found = append(found, fmt.Sprintf("the Offering %s has no %s and --meter names it, so %s becomes free", o.name, field, what))
+			case omitted && p.Complete:
 				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no %s, so %s becomes free", o.name, field, what))
 			case omitted:
 				found = append(found, fmt.Sprintf("the Offering %s has no %s, so %s stays as it is; to refund it, use --meter %s", o.name, field, what, source))

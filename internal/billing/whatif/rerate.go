@@ -98,6 +98,9 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 		return Corrected{}, err
 	}
 	result.Warnings = slices.Concat(c.Prices.review(r.books), r.omissions(), r.severalPrices(result.Differences), overlaps(layer, earlier), r.keptWarning())
+	if len(layer.Covered) == 0 {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("the file sets no price of a selected Subscription with final hours in %s; check --period", c.Hours))
+	}
 	if r.settler == nil {
 		return result, nil
 	}

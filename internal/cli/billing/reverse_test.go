@@ -21,4 +21,6 @@ func TestReverseWarnsOfLaterRerating(t *testing.T) {
 	for _, id := range []string{"c1", "r2", "r1"} {
 		wantEqual(t, "", warnings(undo+"--id undo-"+id+" --reverse "+id))
 	}
+	wantText(t, "r1 was reversed by undo-r1", warnings(rerateJanuary))
+	wantText(t, "final hours in 2026-01; check --period", warnings(rerateJanuary+"--id r3 --period 2026-01"))
 }

@@ -333,7 +333,7 @@ func TestReratedRateAppliesToAMeterThatIsAddedLater(t *testing.T) {
 	d.rerate(offeringFile("a", cpuAndMemory), everything, "a rerate cpuHour 0.1")
 }
 
-// a and b pay for the same two cores. Whoever is refunded, c has two of four cores.
+// a and b pay for the same two cores. Whichever is refunded, c has two of four cores.
 func TestIdleAfterRefundingUsageThatWasBilledTwice(t *testing.T) {
 	d := newLastDay(t)
 	d.tenant("a", 19, "resourcePricing: [{name: cpuHour}]")
