@@ -58,7 +58,8 @@ func TestBuiltinRelease(t *testing.T) {
 		}
 	}
 	r.awaitDeletingMessage(plain, fallbackMessage("12:30", "13:30", ""))
-	r.awaitDeletingMessage(bound, fallbackMessage("12:30", "15:00", ""))
+	r.awaitDeletingMessage(bound, fallbackMessage("12:30", "15:00", "")+
+		"; minPeriods blocks the release until a charge run for the hour 2026-03-02T15:00:00Z or later")
 	if got, want := r.awaitEvent(bound, "NoChargeCollector"), "the controller will settle the charges at 2026-03-02T15:00:00Z or later"; !strings.Contains(got, want) {
 		t.Errorf("NoChargeCollector event: want %q in %q", want, got)
 	}
