@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -195,11 +194,6 @@ func TestNewOwnerIsNotAdopted(t *testing.T) {
 	s.checkInvariants(nil, "2026-04-01T18:00:00Z")
 
 	s.wantEventReasons("sub RestoreUndecided", "sub SettledFromDatabase", "sub SubscriptionVanished")
-	var visible corev1.EventList
-	s.must(s.api.List(t.Context(), &visible, client.InNamespace(s.namespace)))
-	if len(visible.Items) != 1 || visible.Items[0].InvolvedObject.UID != namesake.UID {
-		t.Errorf("Events in the namespace: want only the new owner's, got %v", visible.Items)
-	}
 }
 
 // A namesake in a recreated namespace is billed as new from 12:10. The former record still

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
@@ -66,8 +67,8 @@ func settledNotice(s *subscriptionState) missingNotice {
 		"all charges are final; the Subscription was deactivated at "+s.period.DeactivatedAt.Format(time.RFC3339))}
 }
 
-// reportMissing emits the events about missing Subscriptions, and a summary for each
-// reason on the CostJob.
+// reportMissing emits the events about missing Subscriptions. Their namespace may
+// be gone too, so the CostJob gets a summary for each reason.
 func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotice) {
 	var examples []missingNotice
 	counts := map[string]int{}
@@ -81,7 +82,7 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 			continue
 		}
 		if err := r.events.CreateIn(ctx, r.namespaceFor(n), n.about, n.event); err != nil {
-			r.log.Info("cannot emit an event", "reason", reason, "error", err.Error())
+			r.log.Info("cannot emit an event; the namespace may be gone", "reason", reason, "error", err.Error())
 		}
 	}
 	if r.costJob == nil {
@@ -98,10 +99,10 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 }
 
 // namespaceFor returns the namespace of a notice's event. That of a missing Subscription may
-// be gone or have a new owner, which a collector cannot find out.
+// have a new owner, which a collector cannot find out, so it gets no event with an amount.
 func (r eventReporter) namespaceFor(n missingNotice) string {
 	switch {
-	case n.event.Reason == reasonRestoreUndecided: // The object exists.
+	case n.event.Reason != v1alpha1.ReasonImplausibleCharge:
 		return n.about.Namespace
 	case r.costJob != nil:
 		return r.costJob.Namespace

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
@@ -207,6 +208,11 @@ func TestMissingParkedChargeIsReported(t *testing.T) {
 	s.settings.VanishedGracePeriod, s.settings.MaxAmount = 0, 1
 	s.mustRun("2026-04-01T13:00:00Z")
 	s.wantEventReasons("sub ImplausibleCharge", "sub SubscriptionVanished")
+	var visible corev1.EventList // To a new owner of the namespace.
+	s.must(s.api.List(t.Context(), &visible, client.InNamespace(s.namespace)))
+	if len(visible.Items) != 1 || visible.Items[0].Reason != "SubscriptionVanished" {
+		t.Errorf("Events in the namespace: want none with an amount, got %v", visible.Items)
+	}
 	s.wantMissing(postgres.MissingCounts{Settling: 1})
 
 	s.settings.MaxAmount = 10
