@@ -3,13 +3,13 @@ package target
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
@@ -105,7 +105,9 @@ func (e *external) failedReleases(ctx context.Context, planned []v1alpha1.PlanNo
 		failed.Insert(e.gate.Refusing(ctx, p, n)...)
 		// NotResolved also shows between the two writes that update a lock.
 		blocked := slices.ContainsFunc(n.Findings, func(f gate.Finding) bool { return f.Reason != gate.NotResolved })
-		if blocked || n.Failure != "" || n.Unknown != nil && !errors.Is(n.Unknown, preflight.ErrPending) {
+		// A task that could not reach a registry is not synced, and is retried at once.
+		retried := n.Task != nil && meta.IsStatusConditionFalse(n.Task.Status.Conditions, string(xpv2.TypeSynced))
+		if blocked || n.Failure != "" && !retried {
 			failed.Insert(p.Releases...)
 		}
 	}
