@@ -153,7 +153,7 @@ func createSubscriptions(ctx context.Context, c client.Client, count int) error 
 			"apiVersion": v1alpha1.GroupVersion.String(), "kind": kind, "metadata": object{"namespace": "default", "name": name}, "spec": spec,
 		}})
 	}
-	err := create("Offering", "web", object{"pricing": object{"subscriptionFee": object{"tickAlignment": "ActivatedAt", "period": "1h", "priceMicros": int64(1)}}})
+	err := create("Offering", "web", object{"pricing": object{"subscriptionFee": object{"tickAlignment": "ActivatedAt", "period": "1h", "priceMicros": int64(250_000)}}})
 	for i := 0; i < count && err == nil; i++ {
 		err = create("Subscription", fmt.Sprintf("web-%d", i), object{"offeringRef": object{"namespace": "default", "name": "web"}})
 	}
