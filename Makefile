@@ -64,7 +64,7 @@ crossplane: harness ## Run a cluster with Crossplane and the package installed.
 ##@ Check
 
 .PHONY: check
-check: ## Format, lint and test what differs from main (BASE=commit compares with another).
+check: ## Format, lint and test what differs from main (BASE=commit compares with another; SCOPE=changed lints no importers).
 	@$(MAKE) --no-print-directory --keep-going check-lint check-test
 
 .PHONY: check-lint
