@@ -43,6 +43,14 @@ var validRows = map[string]record{
 		"cpu_core_usage_avg": 0.5, "ram_bytes_usage_avg": 1, "gpu_count": 0, "gpu_usage_avg": 0, "pv_byte_hours": 0,
 		"network_transfer_bytes": 0, "network_receive_bytes": 0,
 	},
+	"custom_meter_hours": {
+		"hour": "2026-11-10T10:00:00Z", "updated_at": "2026-11-10T11:01:00Z", "meter_version_id": 1, "pricebook_id": 1, "row_count": 1,
+		"attempts": 1, "cluster_id": "default", "meter": "storage", "state": "final", "sum_per_unit": 60,
+	},
+	"custom_usage": {
+		"hour": "2026-11-10T10:00:00Z", "cluster_id": "default", "meter": "storage", "namespace": "team-a", "controller_kind": "",
+		"controller": "", "pod": "", "class": "ssd", "total": 60, "minutes": "1*60",
+	},
 	"restore_evidence": {"cluster_id": "blue", "uid": uid, "original_uid": uid, "kind": "label"},
 	"subscription_restores": {
 		"cluster_id": "default", "uid": "00000000-0000-4000-8000-0000000000ff", "original_uid": uid, "restored_at": "2026-11-10T10:00:00Z",
@@ -110,6 +118,13 @@ func seedVersions(t *testing.T, db *pgxpool.Pool) {
 		if err := insert(t, db, table, row); err != nil {
 			t.Fatalf("cannot insert into %s: %v", table, err)
 		}
+	}
+	meter := record{
+		"id": 1, "generation": 1, "created_at": "2026-11-10T10:00:00Z", "valid_from": "2026-11-10T10:00:00Z", "uid": uid,
+		"cluster_id": "default", "name": "storage", "spec": record{},
+	}
+	if err := insert(t, db, "custom_meters", meter); err != nil {
+		t.Fatal(err)
 	}
 	november := time.Date(2026, 11, 10, 0, 0, 0, 0, time.UTC)
 	if _, err := postgres.EnsureMonths(t.Context(), db, november, november); err != nil {
@@ -230,7 +245,11 @@ var violations = map[string][]violation{
 		{"", "subscription_charges", record{"window_start": "2026-11-10T10:30:00Z", "window_end": "2026-11-10T11:30:00Z"}},
 	},
 	"window_is_one_hour":         {{"", "subscription_charges", record{"window_end": "2026-11-10T12:00:00Z"}}},
-	"source_is_known":            {{"An unknown meter would be missing from totals.", "subscription_charges", record{"charge_source": "cpuhour"}}},
+	"hour_names_its_book":        {{"An hour must be priced by stored rates.", "custom_meter_hours", record{"pricebook_id": 99}}},
+	"hour_names_its_meter":       {{"An hour must be measured by a stored query.", "custom_meter_hours", record{"meter_version_id": 99}}},
+	"unit_is_positive":           {{"Quantities are divided by it.", "custom_meter_hours", record{"sum_per_unit": 0}}},
+	"total_is_a_quantity":        {{"Negative usage would be a refund.", "custom_usage", record{"total": -1}}},
+	"source_is_known":            {{"An unknown meter would be missing from totals.", "subscription_charges", record{"charge_source": "cpuHours"}}},
 	"fee_has_no_book":            {{"", "subscription_charges", record{"charge_source": "subscription"}}},
 	"amount_not_negative":        {{"", "subscription_charges", record{"amount_micros": -1}}},
 	"unit_price_not_negative":    {{"", "subscription_charges", record{"unit_price_micros": -1}}},

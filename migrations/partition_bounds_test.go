@@ -16,17 +16,17 @@ func TestCustomPartitions(t *testing.T) {
 	for name, tc := range map[string]struct {
 		bounds      string
 		provisional bool
-		created     int // Including June of subscription_charges.
+		created     int // Including June of the other tables.
 		dropped     string
 	}{
-		"Month":       {bounds: "FOR VALUES FROM ('2020-06-01Z') TO ('2020-07-01Z')", created: 1, dropped: "Own"},
-		"Provisional": {bounds: "FOR VALUES FROM ('2020-06-01Z') TO ('2020-07-01Z')", created: 1, provisional: true},
-		"Year":        {bounds: "FOR VALUES FROM ('2020-01-01Z') TO ('2021-01-01Z')", created: 1},
-		"OpenStart":   {bounds: "FOR VALUES FROM (MINVALUE) TO ('2020-07-01Z')", created: 1, dropped: "Own"},
-		"Default":     {bounds: "DEFAULT", created: 2, dropped: "provider_allocations_2020_06"},
+		"Month":       {bounds: "FOR VALUES FROM ('2020-06-01Z') TO ('2020-07-01Z')", created: 2, dropped: "Own"},
+		"Provisional": {bounds: "FOR VALUES FROM ('2020-06-01Z') TO ('2020-07-01Z')", created: 2, provisional: true},
+		"Year":        {bounds: "FOR VALUES FROM ('2020-01-01Z') TO ('2021-01-01Z')", created: 2},
+		"OpenStart":   {bounds: "FOR VALUES FROM (MINVALUE) TO ('2020-07-01Z')", created: 2, dropped: "Own"},
+		"Default":     {bounds: "DEFAULT", created: 3, dropped: "provider_allocations_2020_06"},
 		"LocalTime": {
 			bounds:  "FOR VALUES FROM ('2020-06-01 00:00+02') TO ('2020-07-01 00:00+02')",
-			created: 2, dropped: "Own provider_allocations_2020_06_30_220000",
+			created: 3, dropped: "Own provider_allocations_2020_06_30_220000",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

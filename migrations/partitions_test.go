@@ -68,7 +68,7 @@ func TestPartitionBoundsAreUTC(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(6, created); diff != "" {
+	if diff := cmp.Diff(9, created); diff != "" {
 		t.Errorf("partitions created: -want, +got:\n%s", diff)
 	}
 	want := []string{
@@ -146,12 +146,12 @@ func TestEnsureMonths(t *testing.T) {
 		"CloseOutYearsAhead": {
 			reason: "The closing tick of a 999-month period needs only its own month.",
 			first:  "2110-01-31T23:00:00Z", last: "2110-01-31T23:00:00Z",
-			want: 2,
+			want: 3,
 		},
 		"LongCatchUp": {
 			reason: "A Subscription activated long ago needs every month since then.",
 			first:  "2019-05-01T00:00:00Z", last: "2020-04-30T23:00:00Z",
-			want: 24,
+			want: 36,
 		},
 		"Backwards": {
 			reason: "The range must not end before it starts.",
@@ -223,7 +223,7 @@ func TestEnsureMonthsConcurrently(t *testing.T) {
 	for _, n := range created {
 		sum += n
 	}
-	if diff := cmp.Diff(12, sum); diff != "" {
+	if diff := cmp.Diff(18, sum); diff != "" {
 		t.Errorf("partitions created by all callers: -want, +got:\n%s", diff)
 	}
 	if err := tx.Commit(t.Context()); err != nil {

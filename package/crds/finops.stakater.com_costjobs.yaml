@@ -233,11 +233,12 @@ spec:
                 default: ResourceCostCollection
                 description: |-
                   Type selects the collector. ResourceCostCollection collects workload usage from
-                  OpenCost. SubscriptionChargeCollection computes charges and releases deleted
-                  Subscriptions whose charges are final.
+                  OpenCost, and CustomMeterCollection from Prometheus. SubscriptionChargeCollection
+                  computes charges and releases deleted Subscriptions whose charges are final.
                 enum:
                 - ResourceCostCollection
                 - SubscriptionChargeCollection
+                - CustomMeterCollection
                 type: string
             type: object
           status:

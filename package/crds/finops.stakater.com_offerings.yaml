@@ -110,6 +110,138 @@ spec:
                   Pricing defines the charges for a Subscription. If it is empty, the Offering is
                   free.
                 properties:
+                  customMeters:
+                    description: CustomMeters lists the CustomMeters that are charged,
+                      at the PriceBook's customRates.
+                    items:
+                      description: CustomMeterPricing charges the usage of one CustomMeter.
+                      properties:
+                        margins:
+                          description: |-
+                            Margins adjust the PriceBook's rates, without rounding. If omitted, they apply
+                            unchanged.
+                          properties:
+                            absoluteMicros:
+                              description: |-
+                                AbsoluteMicros is added to the rate, in millionths of the currency per
+                                unit of the meter.
+                              format: int64
+                              type: integer
+                            factorMilli:
+                              description: 'FactorMilli multiplies the rate, in thousandths:
+                                1250 adds 25%.'
+                              format: int64
+                              type: integer
+                          type: object
+                          x-kubernetes-validations:
+                          - message: absoluteMicros and factorMilli are mutually exclusive
+                              — set only one
+                            rule: '!(has(self.absoluteMicros) && has(self.factorMilli))'
+                          - message: absoluteMicros must be >= 0
+                            rule: '!has(self.absoluteMicros) || self.absoluteMicros
+                              >= 0'
+                          - message: factorMilli must be >= 0
+                            rule: '!has(self.factorMilli) || self.factorMilli >= 0'
+                        monthly:
+                          description: Monthly sets an included quantity, rounding
+                            or tiers for each calendar month.
+                          properties:
+                            included:
+                              description: Included is the quantity that is free.
+                                It is subtracted after rounding.
+                              maxLength: 37
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be a quoted plain decimal with at most
+                                  18 digits on each side of the point, such as "0.031"
+                                rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            roundUpTo:
+                              description: RoundUpTo rounds the quantity up to a multiple
+                                of this value.
+                              maxLength: 37
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be above zero, such as "1"
+                                rule: self.matches('[1-9]')
+                              - message: must be a quoted plain decimal with at most
+                                  18 digits on each side of the point, such as "0.031"
+                                rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            scope:
+                              description: |-
+                                Scope is Subscription, the default, or Account to add up the Subscriptions to this
+                                Offering of a BillingAccount, or of a namespace that has none.
+                              enum:
+                              - Subscription
+                              - Account
+                              type: string
+                            tiers:
+                              description: Tiers weight the quantity that remains.
+                              properties:
+                                mode:
+                                  description: |-
+                                    Mode is Graduated to apply each factor to the quantity within its step, or Volume to
+                                    apply the factor of the step that is reached to all of it.
+                                  enum:
+                                  - Graduated
+                                  - Volume
+                                  type: string
+                                steps:
+                                  description: Steps are in ascending order of upTo,
+                                    which only the last omits.
+                                  items:
+                                    description: A TierStep is a range of quantities
+                                      with one price factor.
+                                    properties:
+                                      factorMilli:
+                                        description: 'FactorMilli multiplies the price,
+                                          in thousandths: 800 is 20% less.'
+                                        format: int64
+                                        maximum: 1000000
+                                        minimum: 0
+                                        type: integer
+                                      upTo:
+                                        description: UpTo is the inclusive upper bound.
+                                        maxLength: 37
+                                        type: string
+                                        x-kubernetes-validations:
+                                        - message: must be a quoted plain decimal
+                                            with at most 18 digits on each side of
+                                            the point, such as "0.031"
+                                          rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                                    required:
+                                    - factorMilli
+                                    type: object
+                                  maxItems: 20
+                                  minItems: 1
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                  x-kubernetes-validations:
+                                  - message: 'the last step, and no other, must omit
+                                      upTo, as in [{upTo: "1000", factorMilli: 1000},
+                                      {factorMilli: 800}]'
+                                    rule: size(self) == 0 || !has(self[size(self)
+                                      - 1].upTo) && self.exists_one(s, !has(s.upTo))
+                              required:
+                              - mode
+                              - steps
+                              type: object
+                          type: object
+                        name:
+                          description: Name of the CustomMeter.
+                          maxLength: 63
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be the name of a CustomMeter, such as api-calls
+                            rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                              && self != 'subscription'
+                      required:
+                      - name
+                      type: object
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
                   resourcePricing:
                     description: |-
                       ResourcePricing lists the usage meters. Usage is charged at the rates of the
@@ -151,6 +283,90 @@ spec:
                               >= 0'
                           - message: factorMilli must be >= 0
                             rule: '!has(self.factorMilli) || self.factorMilli >= 0'
+                        monthly:
+                          description: Monthly sets an included quantity, rounding
+                            or tiers for each calendar month.
+                          properties:
+                            included:
+                              description: Included is the quantity that is free.
+                                It is subtracted after rounding.
+                              maxLength: 37
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be a quoted plain decimal with at most
+                                  18 digits on each side of the point, such as "0.031"
+                                rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            roundUpTo:
+                              description: RoundUpTo rounds the quantity up to a multiple
+                                of this value.
+                              maxLength: 37
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be above zero, such as "1"
+                                rule: self.matches('[1-9]')
+                              - message: must be a quoted plain decimal with at most
+                                  18 digits on each side of the point, such as "0.031"
+                                rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            scope:
+                              description: |-
+                                Scope is Subscription, the default, or Account to add up the Subscriptions to this
+                                Offering of a BillingAccount, or of a namespace that has none.
+                              enum:
+                              - Subscription
+                              - Account
+                              type: string
+                            tiers:
+                              description: Tiers weight the quantity that remains.
+                              properties:
+                                mode:
+                                  description: |-
+                                    Mode is Graduated to apply each factor to the quantity within its step, or Volume to
+                                    apply the factor of the step that is reached to all of it.
+                                  enum:
+                                  - Graduated
+                                  - Volume
+                                  type: string
+                                steps:
+                                  description: Steps are in ascending order of upTo,
+                                    which only the last omits.
+                                  items:
+                                    description: A TierStep is a range of quantities
+                                      with one price factor.
+                                    properties:
+                                      factorMilli:
+                                        description: 'FactorMilli multiplies the price,
+                                          in thousandths: 800 is 20% less.'
+                                        format: int64
+                                        maximum: 1000000
+                                        minimum: 0
+                                        type: integer
+                                      upTo:
+                                        description: UpTo is the inclusive upper bound.
+                                        maxLength: 37
+                                        type: string
+                                        x-kubernetes-validations:
+                                        - message: must be a quoted plain decimal
+                                            with at most 18 digits on each side of
+                                            the point, such as "0.031"
+                                          rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                                    required:
+                                    - factorMilli
+                                    type: object
+                                  maxItems: 20
+                                  minItems: 1
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                  x-kubernetes-validations:
+                                  - message: 'the last step, and no other, must omit
+                                      upTo, as in [{upTo: "1000", factorMilli: 1000},
+                                      {factorMilli: 800}]'
+                                    rule: size(self) == 0 || !has(self[size(self)
+                                      - 1].upTo) && self.exists_one(s, !has(s.upTo))
+                              required:
+                              - mode
+                              - steps
+                              type: object
+                          type: object
                         name:
                           description: |-
                             Name identifies the metered resource. A meter named subscription charges
@@ -171,6 +387,7 @@ spec:
                           remove it from this meter
                         rule: '!has(self.basis) || self.name in [''cpuHour'', ''ramGbHour'',
                           ''gpuHour'']'
+                    maxItems: 100
                     type: array
                     x-kubernetes-list-type: atomic
                   shareIdle:
@@ -325,6 +542,41 @@ spec:
                   is never updated. Usage is charged at the rates that were active when it was
                   measured, which may differ.
                 properties:
+                  customRates:
+                    description: CustomRates lists the rates of the CustomMeters in
+                      the spec, with margins applied.
+                    items:
+                      description: A ResolvedCustomRate is the published price of
+                        a CustomMeter's class.
+                      properties:
+                        class:
+                          description: Class is omitted for the rate of all other
+                            classes.
+                          type: string
+                        meter:
+                          description: Meter is the name of the CustomMeter.
+                          type: string
+                        per:
+                          description: Per is Month if the price is divided by the
+                            hours of each calendar month.
+                          enum:
+                          - Hour
+                          - Month
+                          type: string
+                        price:
+                          description: Price is the decimal price of one unit, with
+                            the margin applied.
+                          type: string
+                        unit:
+                          description: Unit is the CustomMeter's unit.
+                          type: string
+                      required:
+                      - meter
+                      - price
+                      - unit
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   meters:
                     description: Meters lists the unit price of each meter in the
                       spec.

@@ -68,6 +68,49 @@ spec:
                 - message: must be an ISO 4217 code of three capital letters, such
                     as EUR
                   rule: self.matches('^[A-Z]{3}$')
+              customRates:
+                description: CustomRates are the unit prices of CustomMeters.
+                items:
+                  description: A CustomRate is the unit price of a CustomMeter.
+                  properties:
+                    class:
+                      description: |-
+                        Class limits the rate to one class. If omitted, the rate applies to every class
+                        that has none of its own.
+                      maxLength: 128
+                      pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                      type: string
+                    meter:
+                      description: Meter is the name of the CustomMeter.
+                      maxLength: 63
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be the name of a CustomMeter, such as api-calls
+                        rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && self
+                          != 'subscription'
+                    per:
+                      description: |-
+                        Per is Hour, the default, or Month to divide the price by the hours of each calendar
+                        month. Omit it for a Counter.
+                      enum:
+                      - Hour
+                      - Month
+                      type: string
+                    price:
+                      description: Price is the price of one unit, such as "0.10".
+                      maxLength: 37
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a quoted plain decimal with at most 18 digits
+                          on each side of the point, such as "0.031"
+                        rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                  required:
+                  - meter
+                  - price
+                  type: object
+                maxItems: 1000
+                type: array
+                x-kubernetes-list-type: atomic
               rates:
                 description: |-
                   Rates are the unit prices. A PriceBook in currency mode is not ready without
@@ -130,6 +173,133 @@ spec:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                 type: object
+              scheduled:
+                description: |-
+                  Scheduled lists dated changes. Each overrides the rates that it lists from its hour
+                  on, whenever that hour is collected.
+                items:
+                  description: ScheduledRates change rates from a given hour on.
+                  properties:
+                    customRates:
+                      description: CustomRates replace those of the same meter and
+                        class, or are added.
+                      items:
+                        description: A CustomRate is the unit price of a CustomMeter.
+                        properties:
+                          class:
+                            description: |-
+                              Class limits the rate to one class. If omitted, the rate applies to every class
+                              that has none of its own.
+                            maxLength: 128
+                            pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                            type: string
+                          meter:
+                            description: Meter is the name of the CustomMeter.
+                            maxLength: 63
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be the name of a CustomMeter, such as
+                                api-calls
+                              rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                && self != 'subscription'
+                          per:
+                            description: |-
+                              Per is Hour, the default, or Month to divide the price by the hours of each calendar
+                              month. Omit it for a Counter.
+                            enum:
+                            - Hour
+                            - Month
+                            type: string
+                          price:
+                            description: Price is the price of one unit, such as "0.10".
+                            maxLength: 37
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be a quoted plain decimal with at most
+                                18 digits on each side of the point, such as "0.031"
+                              rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        required:
+                        - meter
+                        - price
+                        type: object
+                      maxItems: 1000
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    from:
+                      description: From is the first hour of the rates.
+                      format: date-time
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a full UTC hour, such as 2027-06-01T00:00:00Z
+                        rule: self >= timestamp('1970-01-01T00:00:00Z') && self <
+                          timestamp('9999-01-01T00:00:00Z') && int(self) % 3600 ==
+                          0 && self.getMilliseconds() == 0
+                    rates:
+                      description: Rates replace the built-in rates of the same name.
+                      properties:
+                        cpuHour:
+                          description: CPUHour replaces rates.cpuHour.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        gpuHour:
+                          description: GPUHour replaces rates.gpuHour.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        networkGiB:
+                          description: NetworkGiB replaces rates.networkGiB.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        pvGbHour:
+                          description: PVGbHour replaces rates.pvGbHour.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        ramGbHour:
+                          description: RAMGbHour replaces rates.ramGbHour.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        spotCPUHour:
+                          description: SpotCPUHour replaces rates.spotCPUHour.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        spotRAMGbHour:
+                          description: SpotRAMGbHour replaces rates.spotRAMGbHour.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      type: object
+                  required:
+                  - from
+                  type: object
+                maxItems: 36
+                type: array
+                x-kubernetes-list-type: atomic
               valuationMode:
                 description: |-
                   ValuationMode determines how the rates are interpreted. Only currency (an amount

@@ -173,6 +173,43 @@ spec:
                 required:
                 - subscriptionRef
                 type: object
+              quantities:
+                description: |-
+                  Quantities are the amounts of the Offering's declared CustomMeters, such as the size
+                  of a database. An edit applies from the second at which it is recorded.
+                items:
+                  description: |-
+                    A Quantity is the amount of a declared CustomMeter. Each active hour uses Value
+                    unit-hours. Entries of the same meter and class add up.
+                  properties:
+                    class:
+                      description: Class selects the rate.
+                      maxLength: 128
+                      pattern: ^[^\x00-\x1f\x7f-\x9f]*$
+                      type: string
+                    meter:
+                      description: Meter is the name of the CustomMeter.
+                      maxLength: 63
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be the name of a CustomMeter, such as api-calls
+                        rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && self
+                          != 'subscription'
+                    value:
+                      description: Value is the amount, such as "20".
+                      maxLength: 37
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a quoted plain decimal with at most 18 digits
+                          on each side of the point, such as "0.031"
+                        rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                  required:
+                  - meter
+                  - value
+                  type: object
+                maxItems: 100
+                type: array
+                x-kubernetes-list-type: atomic
               usageSources:
                 description: |-
                   UsageSources select the workloads whose usage is charged. If empty, no usage is
@@ -325,14 +362,8 @@ spec:
                             format: int64
                             type: integer
                           name:
-                            description: Name identifies the meter.
-                            enum:
-                            - subscription
-                            - cpuHour
-                            - gpuHour
-                            - ramGbHour
-                            - pvGbHour
-                            - networkGb
+                            description: Name is subscription for the fee, a built-in
+                              meter or a CustomMeter.
                             type: string
                           projected:
                             description: |-

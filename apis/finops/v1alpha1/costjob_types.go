@@ -25,7 +25,7 @@ const (
 const MaxExecutionHistory = 10
 
 // A CostJobType selects the collector that a CostJob runs.
-// +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection
+// +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection;CustomMeterCollection
 type CostJobType string
 
 const (
@@ -35,13 +35,16 @@ const (
 	// CostJobTypeSubscriptionChargeCollection computes charges and releases deleted
 	// Subscriptions whose charges are final.
 	CostJobTypeSubscriptionChargeCollection CostJobType = "SubscriptionChargeCollection"
+
+	// CostJobTypeCustomMeterCollection collects the usage of CustomMeters from Prometheus.
+	CostJobTypeCustomMeterCollection CostJobType = "CustomMeterCollection"
 )
 
 // CostJobSpec defines a collector and its schedule.
 type CostJobSpec struct {
 	// Type selects the collector. ResourceCostCollection collects workload usage from
-	// OpenCost. SubscriptionChargeCollection computes charges and releases deleted
-	// Subscriptions whose charges are final.
+	// OpenCost, and CustomMeterCollection from Prometheus. SubscriptionChargeCollection
+	// computes charges and releases deleted Subscriptions whose charges are final.
 	// +optional
 	// +kubebuilder:default=ResourceCostCollection
 	Type CostJobType `json:"type,omitempty"`

@@ -175,8 +175,12 @@ func TestDiscovery(t *testing.T) {
 
 	finops := []string{"finops"}
 	want := []served{
+		{"billingaccounts", "BillingAccount", false, finops, nil},
+		{"billingaccounts/status", "BillingAccount", false, nil, nil},
 		{"costjobs", "CostJob", true, finops, nil},
 		{"costjobs/status", "CostJob", true, nil, nil},
+		{"custommeters", "CustomMeter", false, finops, nil},
+		{"custommeters/status", "CustomMeter", false, nil, nil},
 		{"finopsproviders", "FinOpsProvider", false, finops, nil},
 		{"finopsproviders/status", "FinOpsProvider", false, nil, nil},
 		{"offerings", "Offering", true, finops, nil},

@@ -14,12 +14,16 @@ var (
 	_ resource.ModernManaged = &CostJob{}
 	_ resource.ModernManaged = &Offering{}
 	_ resource.ModernManaged = &Subscription{}
+	_ resource.ModernManaged = &CustomMeter{}
+	_ resource.ModernManaged = &BillingAccount{}
 
 	_ resource.ManagedList = &FinOpsProviderList{}
 	_ resource.ManagedList = &PriceBookList{}
 	_ resource.ManagedList = &CostJobList{}
 	_ resource.ManagedList = &OfferingList{}
 	_ resource.ManagedList = &SubscriptionList{}
+	_ resource.ManagedList = &CustomMeterList{}
+	_ resource.ManagedList = &BillingAccountList{}
 )
 
 // GetCondition returns the condition of type t, with status Unknown if absent.
@@ -209,6 +213,84 @@ func (s *Subscription) SetWriteConnectionSecretToReference(*xpv2.LocalSecretRefe
 
 // GetItems returns the items as managed resources.
 func (l *SubscriptionList) GetItems() []resource.Managed {
+	items := make([]resource.Managed, len(l.Items))
+	for i := range l.Items {
+		items[i] = &l.Items[i]
+	}
+
+	return items
+}
+
+// GetCondition returns the condition of type t, with status Unknown if absent.
+func (m *CustomMeter) GetCondition(t xpv2.ConditionType) xpv2.Condition {
+	return runtimeCondition(m.Status.Conditions, t)
+}
+
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
+func (m *CustomMeter) SetConditions(c ...xpv2.Condition) {
+	m.Report(fromRuntime(c)...)
+}
+
+// GetManagementPolicies returns nil: management policies are not supported.
+func (m *CustomMeter) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
+
+// SetManagementPolicies does nothing.
+func (m *CustomMeter) SetManagementPolicies(xpv2.ManagementPolicies) {}
+
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
+func (m *CustomMeter) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
+
+// SetProviderConfigReference does nothing.
+func (m *CustomMeter) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
+
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
+func (m *CustomMeter) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
+
+// SetWriteConnectionSecretToReference does nothing.
+func (m *CustomMeter) SetWriteConnectionSecretToReference(*xpv2.LocalSecretReference) {}
+
+// GetItems returns the items as managed resources.
+func (l *CustomMeterList) GetItems() []resource.Managed {
+	items := make([]resource.Managed, len(l.Items))
+	for i := range l.Items {
+		items[i] = &l.Items[i]
+	}
+
+	return items
+}
+
+// GetCondition returns the condition of type t, with status Unknown if absent.
+func (a *BillingAccount) GetCondition(t xpv2.ConditionType) xpv2.Condition {
+	return runtimeCondition(a.Status.Conditions, t)
+}
+
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
+func (a *BillingAccount) SetConditions(c ...xpv2.Condition) {
+	a.Report(fromRuntime(c)...)
+}
+
+// GetManagementPolicies returns nil: management policies are not supported.
+func (a *BillingAccount) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
+
+// SetManagementPolicies does nothing.
+func (a *BillingAccount) SetManagementPolicies(xpv2.ManagementPolicies) {}
+
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
+func (a *BillingAccount) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
+
+// SetProviderConfigReference does nothing.
+func (a *BillingAccount) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
+
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
+func (a *BillingAccount) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference { return nil }
+
+// SetWriteConnectionSecretToReference does nothing.
+func (a *BillingAccount) SetWriteConnectionSecretToReference(*xpv2.LocalSecretReference) {}
+
+// GetItems returns the items as managed resources.
+func (l *BillingAccountList) GetItems() []resource.Managed {
 	items := make([]resource.Managed, len(l.Items))
 	for i := range l.Items {
 		items[i] = &l.Items[i]

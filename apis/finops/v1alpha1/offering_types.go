@@ -39,7 +39,15 @@ type Pricing struct {
 	// PriceBook that was active when it was measured.
 	// +optional
 	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=100
 	ResourcePricing []Meter `json:"resourcePricing,omitempty"`
+
+	// CustomMeters lists the CustomMeters that are charged, at the PriceBook's customRates.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=100
+	CustomMeters []CustomMeterPricing `json:"customMeters,omitempty"`
 
 	// ShareIdle adds a share of the cluster's idle cost to each meter when a month is
 	// closed, in proportion to the billed quantity and without margins. It requires a
@@ -122,6 +130,7 @@ const (
 type Meter struct {
 	// Name identifies the metered resource. A meter named subscription charges
 	// nothing; use subscriptionFee for fees.
+	// +kubebuilder:validation:Enum=subscription;cpuHour;gpuHour;ramGbHour;pvGbHour;networkGb
 	Name MeterName `json:"name"`
 
 	// Basis selects the quantity of cpuHour, ramGbHour or gpuHour: Usage, Request, or
@@ -132,6 +141,96 @@ type Meter struct {
 	// Margins adjust the PriceBook rate. If omitted, the rate applies unchanged.
 	// +optional
 	Margins *Margins `json:"margins,omitempty"`
+
+	// Monthly sets an included quantity, rounding or tiers for each calendar month.
+	// +optional
+	Monthly *MonthlyTerms `json:"monthly,omitempty"`
+}
+
+// CustomMeterPricing charges the usage of one CustomMeter.
+type CustomMeterPricing struct {
+	// Name of the CustomMeter.
+	Name CustomMeterName `json:"name"`
+
+	// Margins adjust the PriceBook's rates, without rounding. If omitted, they apply
+	// unchanged.
+	// +optional
+	Margins *Margins `json:"margins,omitempty"`
+
+	// Monthly sets an included quantity, rounding or tiers for each calendar month.
+	// +optional
+	Monthly *MonthlyTerms `json:"monthly,omitempty"`
+}
+
+// A TermsScope selects whose quantities are added up for monthly terms.
+// +kubebuilder:validation:Enum=Subscription;Account
+type TermsScope string
+
+const (
+	// TermsScopeSubscription applies the terms to each Subscription.
+	TermsScopeSubscription TermsScope = "Subscription"
+
+	// TermsScopeAccount applies them to all of an account's Subscriptions to the Offering.
+	TermsScopeAccount TermsScope = "Account"
+)
+
+// MonthlyTerms apply to a calendar month's quantity of each class. They are not prorated.
+type MonthlyTerms struct {
+	// Scope is Subscription, the default, or Account to add up the Subscriptions to this
+	// Offering of a BillingAccount, or of a namespace that has none.
+	// +optional
+	Scope TermsScope `json:"scope,omitempty"`
+
+	// RoundUpTo rounds the quantity up to a multiple of this value.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="self.matches('[1-9]')",message=`must be above zero, such as "1"`
+	RoundUpTo Decimal `json:"roundUpTo,omitempty"`
+
+	// Included is the quantity that is free. It is subtracted after rounding.
+	// +optional
+	Included Decimal `json:"included,omitempty"`
+
+	// Tiers weight the quantity that remains.
+	// +optional
+	Tiers *Tiers `json:"tiers,omitempty"`
+}
+
+// A TierMode determines which quantity a step's factor applies to.
+// +kubebuilder:validation:Enum=Graduated;Volume
+type TierMode string
+
+const (
+	// TierModeGraduated applies each factor to the quantity within its step.
+	TierModeGraduated TierMode = "Graduated"
+
+	// TierModeVolume applies the factor of the step that is reached to the whole quantity.
+	TierModeVolume TierMode = "Volume"
+)
+
+// Tiers change the price with the quantity.
+type Tiers struct {
+	// Mode is Graduated to apply each factor to the quantity within its step, or Volume to
+	// apply the factor of the step that is reached to all of it.
+	Mode TierMode `json:"mode"`
+
+	// Steps are in ascending order of upTo, which only the last omits.
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=20
+	// +kubebuilder:validation:XValidation:rule="size(self) == 0 || !has(self[size(self) - 1].upTo) && self.exists_one(s, !has(s.upTo))",message=`the last step, and no other, must omit upTo, as in [{upTo: "1000", factorMilli: 1000}, {factorMilli: 800}]`
+	Steps []TierStep `json:"steps"`
+}
+
+// A TierStep is a range of quantities with one price factor.
+type TierStep struct {
+	// UpTo is the inclusive upper bound.
+	// +optional
+	UpTo Decimal `json:"upTo,omitempty"`
+
+	// FactorMilli multiplies the price, in thousandths: 800 is 20% less.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000000
+	FactorMilli int64 `json:"factorMilli"`
 }
 
 // Margins adjust a rate by either a factor or an amount. An explicit zero counts
@@ -208,6 +307,11 @@ type ResolvedPricing struct {
 	// +listMapKey=name
 	Meters []ResolvedMeter `json:"meters"`
 
+	// CustomRates lists the rates of the CustomMeters in the spec, with margins applied.
+	// +optional
+	// +listType=atomic
+	CustomRates []ResolvedCustomRate `json:"customRates,omitempty"`
+
 	// SubscriptionFee is the fee from the spec, with an explicit unit in its period.
 	// +optional
 	SubscriptionFee *SubscriptionFee `json:"subscriptionFee,omitempty"`
@@ -216,6 +320,7 @@ type ResolvedPricing struct {
 // A ResolvedMeter is the price for one kind of usage.
 type ResolvedMeter struct {
 	// Name identifies the metered resource.
+	// +kubebuilder:validation:Enum=subscription;cpuHour;gpuHour;ramGbHour;pvGbHour;networkGb
 	Name MeterName `json:"name"`
 
 	// UnitPriceMicros is the price of one unit with the margin applied, in
@@ -226,6 +331,26 @@ type ResolvedMeter struct {
 	// IncludedUsage is reserved; it is never set.
 	// +optional
 	IncludedUsage *ResolvedIncludedUsage `json:"includedUsage,omitempty"`
+}
+
+// A ResolvedCustomRate is the published price of a CustomMeter's class.
+type ResolvedCustomRate struct {
+	// Meter is the name of the CustomMeter.
+	Meter string `json:"meter"`
+
+	// Class is omitted for the rate of all other classes.
+	// +optional
+	Class string `json:"class,omitempty"`
+
+	// Unit is the CustomMeter's unit.
+	Unit string `json:"unit"`
+
+	// Price is the decimal price of one unit, with the margin applied.
+	Price string `json:"price"`
+
+	// Per is Month if the price is divided by the hours of each calendar month.
+	// +optional
+	Per RatePeriod `json:"per,omitempty"`
 }
 
 // ResolvedIncludedUsage is a free usage allowance. It is reserved for future use.

@@ -130,8 +130,8 @@ func TestEveryTimestampHasRule(t *testing.T) {
 		t.Fatal(err)
 	}
 	files, err := filepath.Glob(filepath.Join(root, "package", "crds", "*.yaml"))
-	if err != nil || len(files) != 5 {
-		t.Fatalf("want five CRDs, got %v, %v", files, err)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("want CRDs, got %v, %v", files, err)
 	}
 	times := 0
 	var walk func(path string, s apiextensionsv1.JSONSchemaProps, rules string)

@@ -37,6 +37,99 @@ type PriceBookSpec struct {
 	// this field. An empty object sets all OpenCost prices to zero and bills no usage.
 	// +optional
 	Rates *PriceRates `json:"rates,omitempty"`
+
+	// CustomRates are the unit prices of CustomMeters.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=1000
+	CustomRates []CustomRate `json:"customRates,omitempty"`
+
+	// Scheduled lists dated changes. Each overrides the rates that it lists from its hour
+	// on, whenever that hour is collected.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=36
+	Scheduled []ScheduledRates `json:"scheduled,omitempty"`
+}
+
+// A RatePeriod is the time for which a price buys one unit.
+// +kubebuilder:validation:Enum=Hour;Month
+type RatePeriod string
+
+const (
+	// RatePeriodHour prices a unit-hour.
+	RatePeriodHour RatePeriod = "Hour"
+
+	// RatePeriodMonth divides the price by the hours of the calendar month.
+	RatePeriodMonth RatePeriod = "Month"
+)
+
+// A CustomRate is the unit price of a CustomMeter.
+type CustomRate struct {
+	// Meter is the name of the CustomMeter.
+	Meter CustomMeterName `json:"meter"`
+
+	// Class limits the rate to one class. If omitted, the rate applies to every class
+	// that has none of its own.
+	// +optional
+	Class Class `json:"class,omitempty"`
+
+	// Price is the price of one unit, such as "0.10".
+	Price Decimal `json:"price"`
+
+	// Per is Hour, the default, or Month to divide the price by the hours of each calendar
+	// month. Omit it for a Counter.
+	// +optional
+	Per RatePeriod `json:"per,omitempty"`
+}
+
+// ScheduledRates change rates from a given hour on.
+type ScheduledRates struct {
+	// From is the first hour of the rates.
+	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z') && int(self) % 3600 == 0 && self.getMilliseconds() == 0",message="must be a full UTC hour, such as 2027-06-01T00:00:00Z"
+	From metav1.Time `json:"from"`
+
+	// Rates replace the built-in rates of the same name.
+	// +optional
+	Rates *ScheduledPriceRates `json:"rates,omitempty"`
+
+	// CustomRates replace those of the same meter and class, or are added.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=1000
+	CustomRates []CustomRate `json:"customRates,omitempty"`
+}
+
+// ScheduledPriceRates are the fields of PriceRates, exact to six decimal places. An
+// omitted rate stays as it is.
+type ScheduledPriceRates struct {
+	// CPUHour replaces rates.cpuHour.
+	// +optional
+	CPUHour Decimal `json:"cpuHour,omitempty"`
+
+	// SpotCPUHour replaces rates.spotCPUHour.
+	// +optional
+	SpotCPUHour Decimal `json:"spotCPUHour,omitempty"`
+
+	// RAMGbHour replaces rates.ramGbHour.
+	// +optional
+	RAMGbHour Decimal `json:"ramGbHour,omitempty"`
+
+	// SpotRAMGbHour replaces rates.spotRAMGbHour.
+	// +optional
+	SpotRAMGbHour Decimal `json:"spotRAMGbHour,omitempty"`
+
+	// PVGbHour replaces rates.pvGbHour.
+	// +optional
+	PVGbHour Decimal `json:"pvGbHour,omitempty"`
+
+	// GPUHour replaces rates.gpuHour.
+	// +optional
+	GPUHour Decimal `json:"gpuHour,omitempty"`
+
+	// NetworkGiB replaces rates.networkGiB.
+	// +optional
+	NetworkGiB Decimal `json:"networkGiB,omitempty"`
 }
 
 // PriceRates are unit prices as plain decimals, such as "0.025", exact to six

@@ -32,6 +32,8 @@ var (
 	CostJobGroupVersionKind        = GroupVersion.WithKind("CostJob")
 	OfferingGroupVersionKind       = GroupVersion.WithKind("Offering")
 	SubscriptionGroupVersionKind   = GroupVersion.WithKind("Subscription")
+	CustomMeterGroupVersionKind    = GroupVersion.WithKind("CustomMeter")
+	BillingAccountGroupVersionKind = GroupVersion.WithKind("BillingAccount")
 )
 
 func addKnownTypes(s *runtime.Scheme) error {
@@ -41,6 +43,8 @@ func addKnownTypes(s *runtime.Scheme) error {
 		&CostJob{}, &CostJobList{},
 		&Offering{}, &OfferingList{},
 		&Subscription{}, &SubscriptionList{},
+		&CustomMeter{}, &CustomMeterList{},
+		&BillingAccount{}, &BillingAccountList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
 

@@ -41,6 +41,16 @@ func (s *Subscription) Report(c ...metav1.Condition) {
 	s.Status.Ready = readiness(s.Status.Conditions)
 }
 
+// Report sets conditions for the current generation.
+func (m *CustomMeter) Report(c ...metav1.Condition) {
+	report(&m.Status.Conditions, m.Generation, c)
+}
+
+// Report sets conditions for the current generation.
+func (a *BillingAccount) Report(c ...metav1.Condition) {
+	report(&a.Status.Conditions, a.Generation, c)
+}
+
 // report sets conditions with the given observedGeneration. It is idempotent:
 // lastTransitionTime changes only when a condition's status does.
 func report(into *[]metav1.Condition, generation int64, conditions []metav1.Condition) {

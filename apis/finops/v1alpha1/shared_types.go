@@ -23,7 +23,6 @@ type ObjectReference struct { //nolint:recvcheck // Deepcopy is generated on the
 func (r ObjectReference) String() string { return r.Namespace + "/" + r.Name }
 
 // A MeterName identifies a billable resource or the subscription fee.
-// +kubebuilder:validation:Enum=subscription;cpuHour;gpuHour;ramGbHour;pvGbHour;networkGb
 type MeterName string
 
 // Meter names. MeterSubscription is the subscription fee; the others measure
@@ -49,3 +48,18 @@ const (
 	// ParentDeactivateActionOrphan keeps the Subscription active and billed.
 	ParentDeactivateActionOrphan ParentDeactivateAction = "Orphan"
 )
+
+// A Decimal is a non-negative number in a string, exact to 18 decimal places.
+// +kubebuilder:validation:MaxLength=37
+// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')",message=`must be a quoted plain decimal with at most 18 digits on each side of the point, such as "0.031"`
+type Decimal string
+
+// A CustomMeterName is the name of a CustomMeter.
+// +kubebuilder:validation:MaxLength=63
+// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && self != 'subscription'",message="must be the name of a CustomMeter, such as api-calls"
+type CustomMeterName string
+
+// A Class divides the usage of a CustomMeter, such as by storage class or GPU model.
+// +kubebuilder:validation:MaxLength=128
+// +kubebuilder:validation:Pattern=`^[^\x00-\x1f\x7f-\x9f]*$`
+type Class string

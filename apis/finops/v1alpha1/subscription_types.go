@@ -46,6 +46,27 @@ type SubscriptionSpec struct {
 	// namespace. Exceeding it sets the BudgetExceeded condition and deactivates nothing.
 	// +optional
 	Budget *Budget `json:"budget,omitempty"`
+
+	// Quantities are the amounts of the Offering's declared CustomMeters, such as the size
+	// of a database. An edit applies from the second at which it is recorded.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=100
+	Quantities []Quantity `json:"quantities,omitempty"`
+}
+
+// A Quantity is the amount of a declared CustomMeter. Each active hour uses Value
+// unit-hours. Entries of the same meter and class add up.
+type Quantity struct {
+	// Meter is the name of the CustomMeter.
+	Meter CustomMeterName `json:"meter"`
+
+	// Class selects the rate.
+	// +optional
+	Class Class `json:"class,omitempty"`
+
+	// Value is the amount, such as "20".
+	Value Decimal `json:"value"`
 }
 
 // A Budget is the amount planned for each UTC month.
@@ -229,7 +250,7 @@ type CostBucket struct {
 
 // A CostMetric is one meter's share of a cost bucket.
 type CostMetric struct {
-	// Name identifies the meter.
+	// Name is subscription for the fee, a built-in meter or a CustomMeter.
 	Name MeterName `json:"name"`
 
 	// Current is the amount accrued so far, in millionths of the currency. Omitted

@@ -34,18 +34,24 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 		if err != nil {
 			return charge.Terms{}, err
 		}
-		declared := charge.Meter{Name: meter.Name(m.Name), Basis: basis}
-		if m.Margins != nil {
-			declared.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
-		}
-		meters = append(meters, declared)
+		meters = append(meters, charge.Meter{Name: meter.Name(m.Name), Basis: basis, Margin: margin(m.Margins)})
 	}
 	terms, err := charge.NewTerms(fee, meters)
 	if err == nil && fee != nil {
 		terms.FeeCurrency = p.SubscriptionFee.Currency
 	}
 	terms.ShareIdle = p.ShareIdle != nil && *p.ShareIdle
+	for _, m := range p.CustomMeters {
+		terms.Custom = append(terms.Custom, charge.Meter{Name: meter.Name(m.Name), Margin: margin(m.Margins)})
+	}
 	return terms, err
+}
+
+func margin(m *v1alpha1.Margins) money.Margin {
+	if m == nil {
+		return money.Margin{}
+	}
+	return money.Margin{AbsoluteMicros: m.AbsoluteMicros, FactorMilli: m.FactorMilli}
 }
 
 // RecordedSpec decodes the spec of an Offering stored in the database.

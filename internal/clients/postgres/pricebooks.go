@@ -41,6 +41,9 @@ func (b PriceBook) hash() string {
 			fmt.Fprintf(&s, " %s=%d", f, micros) // An unset rate must hash differently from zero.
 		}
 	}
+	for _, r := range b.Custom {
+		fmt.Fprintf(&s, " %q=%s/%t", r.Meter.WithClass(r.Class), r.Price, r.PerMonth)
+	}
 	sum := sha256.Sum256([]byte(s.String()))
 	return hex.EncodeToString(sum[:])
 }
@@ -65,6 +68,7 @@ func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.T
 	id, err := One[int64](ctx, db, NewQuery("", sqlFile("find_pricebook"), args))
 	if errors.Is(err, pgx.ErrNoRows) {
 		args["namespace"], args["name"], args["generation"], args["currency"], args["first_seen_at"] = b.Namespace, b.Name, b.Generation, b.Currency, at
+		args["custom_rates"] = b.Custom
 		for _, f := range pricing.Fields() {
 			micros, set := b.Rates[f]
 			args[string(f)] = pgtype.Int8{Int64: int64(micros), Valid: set}

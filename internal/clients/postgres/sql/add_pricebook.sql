@@ -1,7 +1,7 @@
 -- A changed PriceBook gets a new row, so allocations keep the rates they were collected under.
 INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, cpu_hour_micros, spot_cpu_hour_micros,
                         ram_gb_hour_micros, spot_ram_gb_hour_micros, pv_gb_hour_micros, gpu_hour_micros,
-                        network_gib_micros, content_hash, first_seen_at)
+                        network_gib_micros, custom_rates, content_hash, first_seen_at)
 VALUES (@cluster_id, @namespace, @name, @uid, @generation, @currency, @cpuHour, @spotCPUHour, @ramGbHour, @spotRAMGbHour,
-        @pvGbHour, @gpuHour, @networkGiB, @content_hash, @first_seen_at)
+        @pvGbHour, @gpuHour, @networkGiB, nullif(@custom_rates::jsonb, 'null'), @content_hash, @first_seen_at)
 RETURNING id;

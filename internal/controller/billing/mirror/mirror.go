@@ -88,6 +88,7 @@ type Mirror struct {
 	loading       chan struct{} // Closed when the load in progress ends; nil if there is none.
 	invalidations int           // Number of statements that failed with an unknown outcome.
 	offerings     map[string]Recorded
+	objects       map[string]string // The specs of cluster-scoped objects that were stored since the load, by uid.
 	subscriptions records
 	restores      map[string]Restore // By object uid. A link never changes, so a reload keeps it.
 	lookups       map[string]lookup  // By object uid.
@@ -321,7 +322,7 @@ func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
 		m.offerings[o.UID] = Recorded{ID: o.ID, Hash: o.ContentHash}
 	}
 	m.subscriptions = newRecords(len(subscriptions))
-	m.tombstones = nil
+	m.objects, m.tombstones = map[string]string{}, nil
 	for _, s := range subscriptions {
 		if s.DeletedAt != nil {
 			m.tombstones = append(m.tombstones, s)

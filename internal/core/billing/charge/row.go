@@ -25,6 +25,9 @@ type Row struct {
 	Currency  string        // Empty if unknown, or if several currencies apply.
 	Finalized bool
 	Details   Details
+
+	// ExactPrice is a custom meter's unit price in micros. UnitPrice is then nil.
+	ExactPrice *big.Rat
 }
 
 // Details explain an amount that quantity and unit price alone do not.

@@ -36,6 +36,7 @@ func (ms Meters) Basis(name meter.Name) pricing.Basis {
 type Terms struct {
 	Fee    *tick.Terms // Nil if there is no fee.
 	Meters Meters      // Excludes the "subscription" meter, which has no usage.
+	Custom Meters      // The custom meters, which have no basis.
 
 	// FeeCurrency pins the currency of the fee. If empty, the currency of the
 	// active PriceBook applies.

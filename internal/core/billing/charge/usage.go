@@ -44,6 +44,7 @@ type PriceBook struct {
 	ID       int64
 	Currency string
 	Rates    Rates
+	Custom   pricing.CustomRates
 }
 
 // PriceBooks maps database IDs to snapshots.

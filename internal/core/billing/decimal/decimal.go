@@ -33,7 +33,7 @@ var (
 //
 // A run parses millions of quantities, so the common case of a 64-bit coefficient
 // avoids big.Int.
-type Decimal struct {
+type Decimal struct { //nolint:recvcheck // Only UnmarshalText changes a Decimal.
 	small    int64    // The coefficient; not divisible by ten unless the exponent is 0.
 	large    *big.Int // Replaces small if the coefficient exceeds 64 bits.
 	exponent int32    // Never positive.
@@ -249,6 +249,24 @@ func (d Decimal) AppendDigits(to []byte) (digits []byte, exponent int32) {
 // String returns the number in plain digits, without an exponent.
 func (d Decimal) String() string {
 	return d.Rat().FloatString(int(-d.exponent))
+}
+
+// MarshalText implements encoding.TextMarshaler, so that JSON has an exact string.
+func (d Decimal) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (d *Decimal) UnmarshalText(text []byte) (err error) {
+	*d, err = Parse(string(text))
+	return err
+}
+
+// Sub returns d - e.
+func (d Decimal) Sub(e Decimal) Decimal {
+	if e.large == nil && e.small != math.MinInt64 {
+		e.small = -e.small
+		return d.Add(e)
+	}
+	return d.Add(e.Mul(FromInt(-1)))
 }
 
 func (d Decimal) coefficient() *big.Int {

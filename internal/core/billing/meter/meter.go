@@ -1,4 +1,4 @@
-// Package meter defines the sources of charges: the fee and the built-in usage meters.
+// Package meter defines the sources of charges: the fee, the built-in usage meters and custom ones.
 // Other code loops over meters or looks them up, and names none of them.
 package meter
 
@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// A Name identifies a meter, or the fee, in the API and in stored charges.
+// A Name identifies a meter, or the fee, in the API and in stored charges. There, a custom
+// meter's name can be followed by a class; see [Name.WithClass].
 type Name string
 
 // The fee and the built-in meters.

@@ -35,3 +35,18 @@ func (m Margin) Apply(rate Micros) (Micros, error) {
 	}
 	return FromInt(price)
 }
+
+// ApplyExact is like [Margin.Apply] for a rate in fractional micros, and does not round.
+func (m Margin) ApplyExact(rate *big.Rat) *big.Rat {
+	price := new(big.Rat).Set(rate)
+	switch {
+	case m.AbsoluteMicros != nil:
+		price.Add(price, big.NewRat(*m.AbsoluteMicros, 1))
+	case m.FactorMilli != nil:
+		price.Mul(price, big.NewRat(*m.FactorMilli, factorUnit))
+	}
+	if price.Sign() < 0 {
+		return new(big.Rat)
+	}
+	return price
+}

@@ -40,6 +40,7 @@ type ParsedRates map[Field]money.Micros
 type Prices struct {
 	Currency string      `json:"currency"`
 	Rates    ParsedRates `json:"rateMicros"`
+	Custom   CustomRates `json:"customRates,omitempty"`
 }
 
 // Prices returns the PriceBook's prices. Their Rates are nil unless it is in currency mode

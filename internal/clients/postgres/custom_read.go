@@ -1,0 +1,78 @@
+package postgres
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// MeterCatalog returns the custom meters that a cluster has or had, each as last recorded.
+func MeterCatalog(ctx context.Context, db DB, clusterID string) (meter.Catalog, error) {
+	catalog := meter.Catalog{}
+	q := NewQuery("read the custom meters", sqlFile("meter_catalog"), pgx.StrictNamedArgs{"cluster_id": clusterID})
+	return catalog, Each(ctx, db, q, func(m *meter.Custom) error {
+		catalog[m.Name] = *m
+		return nil
+	})
+}
+
+// A CustomQuery selects stored data of custom meters.
+type CustomQuery struct {
+	ClusterID  string
+	Meters     []meter.Name // Without classes.
+	First, End time.Time    // The hours [First, End).
+}
+
+func (q CustomQuery) args() pgx.StrictNamedArgs {
+	return pgx.StrictNamedArgs{"cluster_id": q.ClusterID, "meters": q.Meters, "first_hour": q.First, "end_hour": q.End}
+}
+
+// A MeterHour is the ledger's record of one custom meter and hour.
+type MeterHour struct {
+	Meter     meter.Name
+	Hour      time.Time
+	State     collection.State
+	Doubt     collection.Doubt
+	BookID    int64 // Zero without a PriceBook.
+	VersionID int64 // Of the CustomMeter.
+	Attempts  int64
+	LastError string
+	UpdatedAt time.Time
+}
+
+// MeterHours returns the ledger's records by meter and hour.
+func MeterHours(ctx context.Context, db DB, q CustomQuery) ([]MeterHour, error) {
+	return All[MeterHour](ctx, db, NewQuery("read the ledger of custom meters", sqlFile("meter_hours"), q.args()))
+}
+
+// EachSeries calls visit with the stored usage, in no particular order. If namespaces is
+// not nil, it reads only those.
+func EachSeries(ctx context.Context, db DB, q CustomQuery, namespaces []string, visit func(*charge.Series) error) error {
+	args := q.args()
+	args["namespaces"] = namespaces
+	return Each(ctx, db, NewQuery("read the usage of custom meters", sqlFile("custom_series"), args), func(s *charge.Series) error {
+		s.Matching = collection.MatchOpenCost
+		return visit(s)
+	})
+}
+
+// Declarations returns the history of spec.quantities of the Subscriptions with these uids,
+// for [charge.Declared]. It omits those that never declared any.
+func Declarations(ctx context.Context, db DB, clusterID string, uids []string) (map[string][]charge.Declaration, error) {
+	type row struct {
+		charge.Declaration
+
+		UID string
+	}
+	all := map[string][]charge.Declaration{}
+	q := NewQuery("read the declared quantities", sqlFile("declarations"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
+	return all, Each(ctx, db, q, func(r *row) error {
+		all[r.UID] = append(all[r.UID], r.Declaration)
+		return nil
+	})
+}

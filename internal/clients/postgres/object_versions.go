@@ -1,0 +1,62 @@
+package postgres
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// A VersionTable holds the versions of one cluster-scoped kind.
+type VersionTable string
+
+// The version tables.
+const (
+	CustomMeters     VersionTable = "custom_meters"
+	BillingAccounts  VersionTable = "billing_accounts"
+	SubscriptionSets VersionTable = "subscription_sets"
+)
+
+func (t VersionTable) query(verb, file string, args pgx.StrictNamedArgs) Query {
+	return NewQuery(fmt.Sprintf("%s %s", verb, t), strings.ReplaceAll(sqlFile(file), "version_table", string(t)), args)
+}
+
+// A ClusterObject is a cluster-scoped object as it is stored.
+type ClusterObject struct {
+	UID, Name  string
+	Generation int64
+	CreatedAt  time.Time // In business time.
+	Spec       json.RawMessage
+}
+
+// An ObjectVersion is a row of a [VersionTable].
+type ObjectVersion struct {
+	ClusterObject
+
+	ID        int64
+	ValidFrom time.Time
+	DeletedAt time.Time // Zero unless the object is gone.
+}
+
+// Store appends a version unless the newest one has the same spec, and returns the id of
+// the newest. With onlyNewer it also keeps one of a higher generation, for callers whose
+// copy of the object can be older than the controller's.
+func (t VersionTable) Store(ctx context.Context, db DB, clusterID string, at time.Time, o ClusterObject, onlyNewer bool) (int64, error) {
+	return One[int64](ctx, db, t.query("store a version in", "store_object", pgx.StrictNamedArgs{
+		"cluster_id": clusterID, "uid": o.UID, "name": o.Name, "generation": o.Generation, "created_at": o.CreatedAt, "spec": o.Spec,
+		"valid_from": at, "only_newer": onlyNewer,
+	}))
+}
+
+// MarkDeleted records that an object is gone. An earlier time is kept.
+func (t VersionTable) MarkDeleted(ctx context.Context, db DB, clusterID string, at time.Time, uid string) error {
+	return exec(ctx, db, t.query("record a deletion in", "mark_object_deleted", pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "deleted_at": at}))
+}
+
+// Latest returns the newest version of each object, including deleted ones, oldest first.
+func (t VersionTable) Latest(ctx context.Context, db DB, clusterID string) ([]ObjectVersion, error) {
+	return All[ObjectVersion](ctx, db, t.query("read", "latest_objects", pgx.StrictNamedArgs{"cluster_id": clusterID}))
+}

@@ -1,0 +1,1 @@
+DROP TABLE subscription_sets, billing_accounts;
