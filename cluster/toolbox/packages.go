@@ -31,6 +31,7 @@ var prebuilts = map[string]prebuilt{
 	"helm-4":          {programs: []string{"helm"}, conda: []string{"kubernetes-helm==4.2.0"}},
 	"kubernetes-1.30": {programs: ControlPlane, conda: []string{"kubernetes-server==1.30.3", "kubernetes-client==1.30.3", "etcd==3.4.16"}},
 	"pgbouncer":       {programs: []string{"pgbouncer"}, debian: []string{"pgbouncer"}},
+	"prometheus":      {programs: []string{"prometheus"}, debian: []string{"prometheus"}},
 	"promtool":        {programs: []string{"promtool"}, debian: []string{"prometheus"}},
 	"testsolv":        {programs: []string{"testsolv"}, debian: []string{"libsolv-tools"}},
 }
