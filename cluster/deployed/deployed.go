@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/product"
 )
@@ -40,6 +41,9 @@ type Product struct {
 	Image    string          // Must be available to the nodes.
 	DSN      string          // Must be reachable from pods.
 	OpenCost string          // Base URL, reachable from pods.
+
+	// Prometheus is a base URL that is reachable from pods, or empty if there is no Prometheus.
+	Prometheus string
 
 	restart  func(context.Context) error // If set, rerun calls it instead of apply.
 	settings settings                    // Overrides set by Configure.
@@ -196,6 +200,15 @@ func parseSettings(words []string) (settings, error) {
 		}
 	}
 	return s, nil
+}
+
+// environment returns the variables to add to the container's.
+func (p *Product) environment() settings {
+	variables := p.settings.variables
+	if p.Prometheus != "" && !p.settings.sets(prometheus.ProviderVariable) {
+		variables = append(slices.Clone(variables), prometheus.ProviderVariable+"="+p.Prometheus)
+	}
+	return settings{variables: variables}
 }
 
 // arguments returns the flags to append to the container's args.

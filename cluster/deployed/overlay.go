@@ -61,7 +61,7 @@ func encodePatch(patch any) string {
 // a rollout, so it sets the Recreate strategy: controllers with different clocks
 // must never overlap. A short probe period ends each rollout sooner.
 func (p *Product) deploymentPatch() object {
-	variables := p.settings.entries()
+	variables := p.environment().entries()
 	for _, v := range variables {
 		v["valueFrom"] = nil // Overrides a reference in the base.
 	}

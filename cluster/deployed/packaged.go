@@ -95,7 +95,7 @@ func (p *Packaged) apply(ctx context.Context) error {
 		args = append(args, a)
 	}
 	env, _ := controller["env"].([]any)
-	controller["args"], controller["env"] = args, p.settings.mergeEnv(env)
+	controller["args"], controller["env"] = args, p.environment().mergeEnv(env)
 	file := filepath.Join(p.Dir, "runtime.json")
 	if err := writeJSON(file, runtime); err != nil {
 		return err

@@ -23,6 +23,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
+	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
 	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/isolation"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
@@ -154,6 +155,11 @@ func (r *run) prepare(ctx context.Context, fixtures []fixture) (err error) {
 	if err := r.installServers(ctx, billing); err != nil {
 		return err
 	}
+	if slices.ContainsFunc(fixtures, func(fix fixture) bool { return fix.Prometheus }) {
+		if _, err := prometheus.Install(ctx, r.Out); err != nil {
+			return err
+		}
+	}
 	r.planes.dir = r.dir
 	for _, fix := range fixtures {
 		if fix.usesPool() {
@@ -270,7 +276,7 @@ func (r *run) runOnControlPlane(ctx context.Context, s testCase, dir string, out
 // installAndRun runs the test case on plane, or on a new control plane if that is nil.
 // It also fails if RBAC denied a request by the provider.
 func (r *run) installAndRun(ctx context.Context, s testCase, fix fixture, plane *pooled, dir string, out io.Writer) error {
-	o := installation.Options{Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: startTime, Binary: r.binary, Progress: out}
+	o := installation.Options{Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: startTime, Binary: r.binary, Prometheus: fix.Prometheus, Progress: out}
 	if plane != nil {
 		o.Borrowed = plane.ControlPlane
 	}

@@ -53,7 +53,7 @@ func runsByDefault(environment string, s testCase, fix fixture) bool {
 func canRun(environment string, fix fixture) bool {
 	switch environment {
 	case OnNamed:
-		return !fix.Crossplane && fix.Catalog == "" && fix.ExclusiveReason == ""
+		return !fix.Crossplane && !fix.Prometheus && fix.Catalog == "" && fix.ExclusiveReason == ""
 	case OnNode:
 		if fix.Crossplane {
 			return fix.Pods != ""
@@ -93,6 +93,8 @@ func (r *run) choose() ([]testCase, error) {
 			chosen, ranks[s] = append(chosen, s), startRank(s, fix)
 		case r.On == OnNamed && fix.ExclusiveReason != "":
 			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
+		case r.On == OnNamed && fix.Prometheus:
+			_, _ = fmt.Fprintf(&left, "\n  %s: it needs the harness's Prometheus", s)
 		case !canRun(r.On, fix):
 			_, _ = fmt.Fprintf(&left, "\n  %s: see \"catalog\", \"crossplane\" and \"pods\" in its %s", s, filepath.Base(fix.file))
 		}

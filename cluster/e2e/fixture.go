@@ -61,6 +61,9 @@ type fixture struct {
 	// BillingAPI installs the aggregated billing API.
 	BillingAPI bool `json:"billingAPI"`
 
+	// Prometheus starts an empty Prometheus for custom meters.
+	Prometheus bool `json:"prometheus"`
+
 	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
 
@@ -141,6 +144,8 @@ func (fix *fixture) decode(text []byte) error {
 		return fmt.Errorf(`invalid "catalog" %q: use %q or %q`, fix.Catalog, catalogOnly, catalogWithBilling)
 	case fix.BillingAPI && (fix.Crossplane || fix.Catalog == catalogOnly):
 		return errors.New(`"billingAPI" cannot be combined with "crossplane" or "catalog": "only"`)
+	case fix.Prometheus && fix.Catalog == catalogOnly:
+		return errors.New(`"prometheus" cannot be combined with "catalog": "only"`)
 	case fix.Catalog == catalogOnly && fix.Crossplane:
 		return fmt.Errorf(`"crossplane" requires "catalog": %q`, catalogWithBilling)
 	case len(fix.CatalogFlags) > 0 && (fix.Catalog == "" || fix.Pods != ""):

@@ -16,6 +16,7 @@ func TestInvalidFixture(t *testing.T) {
 		`{"catalog": "yes"}`:  `invalid "catalog" "yes"`,
 		`{"catalog": "only", "crossplane": true}`:                         `requires "catalog": "with-billing"`,
 		`{"catalogFlags": ["--settle=1s"]}`:                               `"catalogFlags" requires "catalog"`,
+		`{"prometheus": true, "catalog": "only"}`:                         `"prometheus" cannot be combined`,
 		`{"labels": ["a,b"]}`:                                             `invalid label "a,b"`,
 		`{"pods": "yes"}`:                                                 `invalid "pods" "yes"`,
 		`{"crossplane": true, "functionBinaries": {"My_Function": "sh"}}`: `invalid name "My_Function"`,

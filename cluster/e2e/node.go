@@ -63,7 +63,7 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	p := &deployed.Product{Root: r.Root, Dir: dir, Image: r.Image.Name}
 	inst, err := installation.Start(ctx, installation.Options{
 		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: r.anchor(s), Now: p.Now, Binary: r.binary,
-		Node: true, Still: !r.usesWallClock(s), Progress: out,
+		Node: true, Still: !r.usesWallClock(s), Prometheus: fix.Prometheus, Progress: out,
 	})
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	if err := inst.Testbed.Node.Import(ctx, r.Image.Archive); err != nil {
 		return err
 	}
-	p.Kubectl, p.DSN, p.OpenCost = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost
+	p.Kubectl, p.DSN, p.OpenCost, p.Prometheus = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost, inst.Testbed.Prometheus
 	defer p.Stop()
 	if !r.usesWallClock(s) {
 		p.SetTime(startTime)

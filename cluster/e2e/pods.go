@@ -24,13 +24,13 @@ func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir
 	p := deployed.NewPackaged(r.Root, dir, crossplane.Reference(crossplane.Package, packageVersions[0]))
 	inst, err := installation.Start(ctx, installation.Options{
 		Root: r.Root, Dir: dir, Programs: toolbox.Kuttl, Anchor: r.anchor(s), Now: p.Now, Binary: r.binary,
-		Node: true, Still: true, Progress: out, // Test steps start the Jobs.
+		Node: true, Still: true, Prometheus: fix.Prometheus, Progress: out, // Test steps start the Jobs.
 	})
 	if err != nil {
 		return err
 	}
 	defer inst.Stop()
-	p.Kubectl, p.DSN, p.OpenCost = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost
+	p.Kubectl, p.DSN, p.OpenCost, p.Prometheus = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost, inst.Testbed.Prometheus
 	defer p.Stop()
 	if !r.usesWallClock(s) {
 		p.SetTime(startTime)

@@ -39,6 +39,9 @@ type Options struct {
 	Node     bool      // Adds a node. Requires isolated namespaces; see package namespaces.
 	Still    bool      // Disables the CronJob controller when there is a node.
 
+	// Prometheus adds an empty Prometheus, whose URL the controller gets.
+	Prometheus bool
+
 	// Borrowed is a running control plane to use; see testbed.Parts.
 	Borrowed *controlplane.ControlPlane
 
@@ -89,6 +92,7 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 		Borrowed:     o.Borrowed,
 		Postgres:     &postgres.Options{Progress: o.Progress},
 		Replay:       &replay.Options{Now: o.Now, Anchor: o.Anchor, Items: o.Items},
+		Prometheus:   o.Prometheus,
 		Logs:         o.Dir,
 	}, o.Progress)
 	if err != nil {
@@ -98,7 +102,7 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 	if i.Psql.DSN, err = product.CreateDatabase(ctx, i.Testbed.Psql, i.Testbed.DSN, "finops"); err != nil {
 		return err
 	}
-	i.Product.DSN, i.Product.OpenCost = i.Psql.DSN, i.Testbed.OpenCost
+	i.Product.DSN, i.Product.OpenCost, i.Product.Prometheus = i.Psql.DSN, i.Testbed.OpenCost, i.Testbed.Prometheus
 	i.Product.Credentials = i.Testbed.AccountKubeconfig
 	i.Product.Kubectl = adminKubectl(i.Testbed, o.Root)
 	if err := i.applyOpenCost(ctx); err != nil {

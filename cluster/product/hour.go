@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// allocationType is the type of the CostJobs that collect usage from OpenCost.
-const allocationType = "ResourceCostCollection"
+// chargeType is the type of the CostJobs that charge the usage that the others collect.
+const chargeType = "SubscriptionChargeCollection"
 
 // runDelay is the time from the full hour to the start of its runs.
 const runDelay = 5 * time.Second
@@ -60,10 +60,10 @@ func NextHour(ctx context.Context, p Mover, kubectl Kubectl) (time.Time, []strin
 	return hour, ran, nil
 }
 
-// inOrder sorts allocation jobs before charge jobs, then by name.
+// inOrder sorts charge jobs after the others, then by name.
 func inOrder(jobs []costJob) []costJob {
 	rank := func(j costJob) int {
-		if j.Spec.Type == allocationType {
+		if j.Spec.Type != chargeType {
 			return 0
 		}
 		return 1

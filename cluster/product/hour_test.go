@@ -12,12 +12,12 @@ func newCostJob(namespace, name, of string) costJob {
 	return j
 }
 
-// Usage must be collected before it can be charged, so allocation jobs run first.
+// Usage must be collected before it can be charged, so charge jobs run last.
 func TestInOrder(t *testing.T) {
-	const charges = "SubscriptionChargeCollection"
+	const charges, allocations, meters = "SubscriptionChargeCollection", "ResourceCostCollection", "CustomMeterCollection"
 	jobs := []costJob{
-		newCostJob("b", "x", charges), newCostJob("c", "x", allocationType),
-		newCostJob("a", "y", charges), newCostJob("a", "z", allocationType),
+		newCostJob("b", "x", charges), newCostJob("c", "x", meters),
+		newCostJob("a", "y", charges), newCostJob("a", "z", allocations),
 	}
 	var got []string
 	for _, job := range inOrder(jobs) {

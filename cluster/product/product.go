@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
@@ -49,6 +50,9 @@ type Product struct {
 	Kubectl  Kubectl // Has admin credentials.
 	Logs     string  // Directory for the logs of the controller and of each run.
 	Webhooks *Webhooks
+
+	// Prometheus is a base URL, or empty if there is no Prometheus.
+	Prometheus string
 
 	// Credentials returns the path of a ServiceAccount's kubeconfig, so that each
 	// process runs with its production RBAC permissions.
@@ -191,6 +195,9 @@ func (p *Product) controllerEnvironment(kubeconfig string) []string {
 		"OPENCOST_DEPLOYMENT_NAMESPACE="+OpenCostNamespace,
 		"OPERATOR_IMAGE="+image,
 	)
+	if p.Prometheus != "" {
+		always = append(always, prometheus.ProviderVariable+"="+p.Prometheus)
+	}
 	return append(always, p.variables...) // The last value of a variable wins.
 }
 

@@ -1,6 +1,6 @@
 // Package testbed starts and stops the components of a test cluster (binaries,
-// PostgreSQL, control plane, node and OpenCost replay server) and exposes them
-// through environment variables.
+// PostgreSQL, control plane, node, Prometheus and OpenCost replay server) and exposes
+// them through environment variables.
 //
 // Tests roll back migrations and change the active PriceBook, so an existing
 // cluster or database is used only if a FINOPS_TEST_ variable selects it.
@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
+	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
 	"github.com/provider-finops/provider-finops/cluster/node"
 	"github.com/provider-finops/provider-finops/cluster/postgres"
 	"github.com/provider-finops/provider-finops/cluster/process"
@@ -41,10 +42,11 @@ type Parts struct {
 	Postgres     *postgres.Options
 	ControlPlane bool
 	Replay       *replay.Options
+	Prometheus   bool
 
 	// Node adds a node that runs pods. It requires isolated Linux namespaces (see package
-	// namespaces) and implies Fresh. PostgreSQL and the replay server then listen on the node's
-	// address.
+	// namespaces) and implies Fresh. PostgreSQL, Prometheus and the replay server then listen on
+	// the node's address.
 	Node bool
 
 	// Still disables the CronJob controller, whose pods would run on the node by the wall clock.
@@ -66,6 +68,7 @@ type Testbed struct {
 	Kubeconfig string
 	DSN        string
 	OpenCost   string // Base URL of the replay server.
+	Prometheus string // Base URL.
 	Psql       string // Path of psql, if Start started the server.
 
 	Node *node.Node
@@ -75,6 +78,7 @@ type Testbed struct {
 	controlPlane *controlplane.ControlPlane
 	borrowed     bool // The caller stops controlPlane.
 	replay       *replay.Server
+	prometheus   *prometheus.Server
 }
 
 // Start locates the binaries and starts the components in parallel.
@@ -108,6 +112,7 @@ func Start(ctx context.Context, root string, parts Parts, progress io.Writer) (*
 		func() error { return b.startPostgres(ctx, parts) },
 		func() error { return b.startCluster(ctx, root, parts, progress) },
 		func() error { return b.startReplay(parts) },
+		func() error { return b.startPrometheus(ctx, parts) },
 	); err != nil {
 		b.Stop()
 		return nil, err
@@ -136,6 +141,8 @@ func (b *Testbed) Environment() []string {
 		set("KUBECACHEDIR", KubectlCache(b.Kubeconfig))
 	}
 	set(OpenCostVariable, b.OpenCost)
+	set(prometheus.Variable, b.Prometheus)
+	set(prometheus.ProviderVariable, b.Prometheus)
 	return env
 }
 
@@ -222,6 +229,9 @@ func (b *Testbed) Stop() {
 	if b.replay != nil {
 		stops.Go(b.replay.Stop)
 	}
+	if b.prometheus != nil {
+		stops.Go(b.prometheus.Stop)
+	}
 	stops.Go(b.stopCluster)
 	if b.postgres != nil {
 		stops.Go(b.postgres.Stop)
@@ -291,6 +301,20 @@ func (b *Testbed) startReplay(parts Parts) error {
 	}
 	if b.replay, err = replay.Serve(net.JoinHostPort(host, "0"), handler); err == nil {
 		b.OpenCost = b.replay.URL
+	}
+	return err
+}
+
+func (b *Testbed) startPrometheus(ctx context.Context, parts Parts) (err error) {
+	if !parts.Prometheus {
+		return nil
+	}
+	o := prometheus.Options{Logs: parts.Logs, Progress: b.progress}
+	if parts.Node {
+		o.Host = node.Address
+	}
+	if b.prometheus, err = prometheus.Start(ctx, o); err == nil {
+		b.Prometheus = b.prometheus.URL
 	}
 	return err
 }

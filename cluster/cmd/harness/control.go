@@ -43,7 +43,7 @@ var nextHourCommand = command{
 	name:    "next-hour",
 	summary: "Advance the simulated time to the next full hour and run every CostJob.",
 	details: controlHelp + `
-Allocation jobs run before charge jobs.`,
+Usage is collected before charges.`,
 	define: printResponse(control.NextHour),
 }
 

@@ -24,7 +24,7 @@ func Stale(at time.Time) Sample {
 	return Sample{Time: at, Value: math.Float64frombits(0x7ff0000000000002)}
 }
 
-// Constant returns a sample every step from from to to, both inclusive.
+// Constant returns a sample every step in the closed interval [from, to].
 func Constant(from, to time.Time, step time.Duration, value float64) []Sample {
 	return Linear(from, to, step, value, 0)
 }
@@ -39,7 +39,7 @@ func Linear(from, to time.Time, step time.Duration, first, increment float64) []
 	return samples
 }
 
-// Up returns the series of a target of job that is healthy from from to to.
+// Up returns the series of a target of job that is healthy throughout [from, to].
 func Up(job string, from, to time.Time) Series {
 	return Series{Name: "up", Labels: map[string]string{"job": job}, Samples: Constant(from, to, time.Minute, 1)}
 }
