@@ -1,3 +1,5 @@
+DROP INDEX subscriptions_with_quantities;
+
 CREATE OR REPLACE VIEW partition_spans AS
 SELECT parent.relname::text AS parent, part.span
   FROM pg_class AS parent

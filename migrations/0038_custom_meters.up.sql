@@ -65,6 +65,9 @@ CREATE TABLE custom_usage (
     CONSTRAINT total_is_a_quantity CHECK (total >= 0 AND total < 'Infinity')
 ) PARTITION BY RANGE (hour);
 
+-- The history of declared quantities.
+CREATE INDEX subscriptions_with_quantities ON subscriptions (cluster_id, uid, id) WHERE spec ? 'quantities';
+
 -- The custom rates in force, as [{"meter", "class", "price", "perMonth"}].
 ALTER TABLE pricebooks ADD COLUMN custom_rates JSONB;
 

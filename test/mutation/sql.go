@@ -45,7 +45,7 @@ func sqlMutants() []mutant {
 		},
 		{
 			name: "legacy CronJob matching accepts any suffix",
-			file: sqlDir + "/usage_matches.sql",
+			file: sqlDir + "/match_sources.sql",
 			old:  "substring(controller FROM '^(.*)-[0-9]+$')",
 			new:  "substring(controller FROM '^(.*)-.*$')",
 			pkg:  postgresDir,
@@ -117,7 +117,7 @@ func sqlMutants() []mutant {
 		},
 		{
 			name: "CronJob matching accepts any numeric suffix",
-			file: sqlDir + "/usage_matches.sql",
+			file: sqlDir + "/match_sources.sql",
 			old:  "'^(.+)-(?:[0-9]{8}|[0-9]{10})$'",
 			new:  "'^(.+)-[0-9]+$'",
 			pkg:  postgresDir,

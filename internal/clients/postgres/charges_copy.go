@@ -13,7 +13,7 @@ import (
 
 // stagedColumns are the columns that [chargeRow.each] yields for every charge.
 var stagedColumns = []string{
-	"details", "subscription_uid", "window_start", "charge_source", "amount_micros", "quantity", "unit_price_micros", "currency",
+	"details", "exact_unit_price_micros", "subscription_uid", "window_start", "charge_source", "amount_micros", "quantity", "unit_price_micros", "currency",
 	"finalized", "offering_version_id", "subscription_version_id", "pricebook_id",
 }
 
@@ -36,7 +36,7 @@ type chargeRow struct {
 func (r *chargeRow) each(charges iter.Seq2[Charge, error], extra ...any) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		values := append([]any{
-			nil, &r.uid, &r.windowStart, &r.source, &r.amount, &r.quantity, &r.unitPrice, &r.currency,
+			nil, nil, &r.uid, &r.windowStart, &r.source, &r.amount, &r.quantity, &r.unitPrice, &r.currency,
 			&r.finalized, &r.offering, &r.subscriptionVersion, &r.priceBook,
 		}, extra...)
 		for c, err := range charges {
@@ -45,6 +45,9 @@ func (r *chargeRow) each(charges iter.Seq2[Charge, error], extra ...any) iter.Se
 			}
 			if values[0] = nil; err == nil && !c.Details.IsZero() {
 				values[0], err = json.Marshal(c.Details)
+			}
+			if values[1] = nil; c.ExactPrice != nil {
+				values[1] = truncatedNumeric(c.ExactPrice)
 			}
 			if err != nil {
 				yield(nil, err)

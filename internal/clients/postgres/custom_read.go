@@ -64,13 +64,20 @@ func EachSeries(ctx context.Context, db DB, q CustomQuery, namespaces []string, 
 // Declarations returns the history of spec.quantities of the Subscriptions with these uids,
 // for [charge.Declared]. It omits those that never declared any.
 func Declarations(ctx context.Context, db DB, clusterID string, uids []string) (map[string][]charge.Declaration, error) {
+	return DeclarationsDuring(ctx, db, clusterID, uids, Hours{End: time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)})
+}
+
+// DeclarationsDuring returns the part of [Declarations] that applies to the given hours.
+func DeclarationsDuring(ctx context.Context, db DB, clusterID string, uids []string, hours Hours) (map[string][]charge.Declaration, error) {
 	type row struct {
 		charge.Declaration
 
 		UID string
 	}
 	all := map[string][]charge.Declaration{}
-	q := NewQuery("read the declared quantities", sqlFile("declarations"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids})
+	q := NewQuery("read the declared quantities", sqlFile("declarations"), pgx.StrictNamedArgs{
+		"cluster_id": clusterID, "uids": uids, "first_hour": hours.First, "end_hour": hours.End,
+	})
 	return all, Each(ctx, db, q, func(r *row) error {
 		all[r.UID] = append(all[r.UID], r.Declaration)
 		return nil

@@ -93,6 +93,9 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 	must(pgx.BeginFunc(t.Context(), conn, func(tx pgx.Tx) error {
 		matches, err := os.ReadFile("sql/usage_matches.sql")
 		must(err)
+		rules, err := os.ReadFile("sql/match_sources.sql")
+		must(err)
+		matches = []byte(strings.Replace(string(matches), "{{match_sources}}", string(rules), 1))
 		coverage, err := os.ReadFile("sql/usage_coverage.sql")
 		must(err)
 		text, err := os.ReadFile("sql/usage.sql")

@@ -19,6 +19,7 @@ type RecordedSubscription struct {
 	DeactivatedAt *time.Time
 	Released      bool            // Its charges are final and its finalizer may be removed.
 	UsageSources  json.RawMessage // spec.usageSources.
+	Quantities    json.RawMessage // spec.quantities, as last recorded by a release that knows them, or nil.
 }
 
 // NewestSubscriptions calls each with the latest version of every stored UID,

@@ -1,5 +1,5 @@
--- Adds a version if the uid has none, or if its active period or usage sources changed: an audit recomputes a charge
--- from the version that the charge references. Other differences are ignored.
+-- Adds a version if the uid has none, or if its active period, usage sources or quantities changed: an audit recomputes a
+-- charge from the version that the charge references. Other differences are ignored.
 WITH given AS (
     SELECT DISTINCT ON (uid)
            uid, namespace, name, generation, content_hash, spec, labels, annotations, offering_namespace, offering_name,
@@ -23,17 +23,18 @@ WITH given AS (
     INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, labels, annotations,
                                offering_namespace, offering_name, offering_uid, parent_namespace, parent_name, parent_uid,
                                compatibility_root, activated_at, deactivated_at, namespace_labels, deleted_at, valid_from)
-    SELECT @cluster_id, g.uid, g.namespace, g.name, g.generation, g.content_hash, g.spec, g.labels, g.annotations,
+    SELECT @cluster_id, g.uid, g.namespace, g.name, g.generation, g.content_hash, edit.spec, g.labels, g.annotations,
            g.offering_namespace, g.offering_name,
            -- The Offering is fixed at activation. Until then it may change.
            coalesce(CASE WHEN n.activated_at IS NOT NULL THEN n.offering_uid END, g.offering_uid, n.offering_uid),
            g.parent_namespace, g.parent_name, coalesce(n.parent_uid, g.parent_uid), g.compatibility_root, g.activated_at,
            g.deactivated_at, n.namespace_labels,
            n.deleted_at,                                                  -- Deletion is permanent.
-           greatest(@valid_from, n.valid_from + interval '1 microsecond') -- Strictly increasing.
+           greatest(@valid_from, edit.not_before, n.valid_from + interval '1 microsecond') -- Strictly increasing.
       FROM given AS g
       LEFT JOIN newest AS n USING (uid)
-     WHERE n.uid IS NULL
+     CROSS JOIN LATERAL (SELECT edit.* FROM (SELECT g.uid, g.spec) AS subject, LATERAL ({{quantities_edit}}) AS edit) AS edit
+     WHERE n.uid IS NULL OR edit.edited
         OR (n.activated_at, n.deactivated_at, coalesce(n.spec -> 'usageSources', '[]'))
            IS DISTINCT FROM
            (g.activated_at, g.deactivated_at, coalesce(g.spec -> 'usageSources', '[]'))

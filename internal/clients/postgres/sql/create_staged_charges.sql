@@ -1,4 +1,4 @@
--- The input of merge_charges.sql.
+-- The input of merge_charges.sql. finops_refuse_older_collector recognizes an older release by the columns that it lacks.
 CREATE TEMPORARY TABLE IF NOT EXISTS staged_charges (
     subscription_uid         UUID NOT NULL,
     window_start             TIMESTAMPTZ NOT NULL,
@@ -6,6 +6,7 @@ CREATE TEMPORARY TABLE IF NOT EXISTS staged_charges (
     amount_micros            BIGINT NOT NULL,
     quantity                 NUMERIC,
     unit_price_micros        BIGINT,
+    exact_unit_price_micros  NUMERIC,
     currency                 CHAR(3),
     finalized                BOOLEAN NOT NULL,
     offering_version_id      BIGINT NOT NULL,

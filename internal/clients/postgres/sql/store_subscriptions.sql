@@ -1,4 +1,4 @@
--- Adds a version only if the content hash or the labels differ from those of the latest one.
+-- Adds a version only if the content hash, the labels or the quantities differ from those of the latest one.
 WITH given AS (
     SELECT uid, namespace, name, generation, content_hash, spec, labels, annotations, offering_namespace, offering_name,
            offering_uid, parent_namespace, parent_name, parent_uid, compatibility_root, activated_at, deactivated_at,
@@ -33,18 +33,19 @@ WITH given AS (
     INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, labels, annotations,
                                offering_namespace, offering_name, offering_uid, parent_namespace, parent_name, parent_uid,
                                compatibility_root, activated_at, deactivated_at, namespace_labels, deleted_at, valid_from)
-    SELECT @cluster_id, given.uid, given.namespace, given.name, given.generation, given.content_hash, given.spec,
+    SELECT @cluster_id, given.uid, given.namespace, given.name, given.generation, given.content_hash, edit.spec,
            given.labels, given.annotations, given.offering_namespace, given.offering_name, given.offering_uid,
            given.parent_namespace, given.parent_name, given.parent_uid, given.compatibility_root,
            coalesce(newest.activated_at, given.activated_at), -- Recorded times take precedence.
            coalesce(newest.deactivated_at, given.deactivated_at),
            given.namespace_labels,
            newest.deleted_at, -- Deletion is permanent.
-           greatest(@valid_from, newest.valid_from + interval '1 microsecond') -- Strictly increasing.
+           greatest(@valid_from, edit.not_before, newest.valid_from + interval '1 microsecond') -- Strictly increasing.
       FROM given
       LEFT JOIN newest USING (uid)
+     CROSS JOIN LATERAL (SELECT edit.* FROM (SELECT given.uid, given.spec) AS subject, LATERAL ({{quantities_edit}}) AS edit) AS edit
      WHERE newest.uid IS NULL
-        OR (NOT @only_missing AND (newest.content_hash <> given.content_hash
+        OR (NOT @only_missing AND (newest.content_hash <> given.content_hash OR edit.edited
                                    OR coalesce(newest.labels, '{}') <> coalesce(given.labels, '{}')))
      ORDER BY given.uid
     RETURNING uid, id, content_hash, activated_at, deactivated_at

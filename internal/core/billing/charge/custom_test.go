@@ -79,3 +79,27 @@ func TestCustomRows(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
+
+func TestFinalityOfCustomMeters(t *testing.T) {
+	at := func(h int) time.Time { return februaryHour.Add(time.Duration(h) * time.Hour) }
+	run := Run{Hour: at(9), FinalBefore: at(5), Custom: map[meter.Name]MeterProgress{
+		"healthy": {FinalBefore: at(8)}, "failing": {FinalBefore: at(2)}, "declared": {FinalBefore: at(7), Declared: true},
+	}}
+	for name, tc := range map[string]struct {
+		terms   Terms
+		sources bool
+		want    int // The number of final hours.
+	}{
+		"OnlyCustom":          {Terms{Custom: Meters{{Name: "healthy"}}}, true, 8},
+		"WithBuiltIn":         {Terms{Meters: Meters{{Name: meter.CPUHour}}, Custom: Meters{{Name: "healthy"}}}, true, 5},
+		"Failing":             {Terms{Custom: Meters{{Name: "failing"}, {Name: "healthy"}}}, true, 2},
+		"FailingWithNoSource": {Terms{Custom: Meters{{Name: "failing"}}}, false, 9},
+		"Declared":            {Terms{Meters: Meters{{Name: meter.CPUHour}}, Custom: Meters{{Name: "declared"}}}, false, 7},
+		"Unknown":             {Terms{Custom: Meters{{Name: "unknown"}}}, false, 0},
+	} {
+		c := NewCalculator(tc.terms, tick.ActivePeriod{ActivatedAt: at(0)}, tc.sources)
+		if c.Final(run, at(tc.want)) || tc.want > 0 && !c.Final(run, at(tc.want-1)) {
+			t.Errorf("%s: hours are final before %s, want %s", name, c.finalEnd(run), at(tc.want))
+		}
+	}
+}

@@ -20,8 +20,15 @@ const DefaultMaxAmount money.Micros = 1_000_000_000_000_000
 // CheckPlausible validates the number and amounts of the rows computed for the
 // given number of hours. The error wraps [ErrImplausible].
 func (c Calculator) CheckPlausible(rows []Row, hours int, maxAmount money.Micros) error {
-	if limit := hours * c.SourceCount(); len(rows) > limit {
-		return fmt.Errorf("%d rows for %d hours of %d sources: %w", len(rows), hours, c.SourceCount(), ErrImplausible)
+	// Custom rows are not counted: edits within an hour can declare any number of classes.
+	count, sources := 0, c.SourceCount()-len(c.terms.Custom)
+	for i := range rows {
+		if !c.terms.Custom.Cover(rows[i].Source) {
+			count++
+		}
+	}
+	if count > hours*sources {
+		return fmt.Errorf("%d rows for %d hours of %d sources: %w", count, hours, sources, ErrImplausible)
 	}
 	for _, row := range rows {
 		if row.Amount > maxAmount {

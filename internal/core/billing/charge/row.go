@@ -75,7 +75,7 @@ func DecimalQuantity(q *big.Rat) *big.Int {
 var quantityScale = new(big.Int).Exp(big.NewInt(10), big.NewInt(QuantityDigits), nil)
 
 // ClosedRows returns the rows of an hour that has ended: one for the fee, even if
-// its amount is zero, and one per meter that has usage and a rate. feeCurrency is
+// its amount is zero, and one per meter, or class of a custom meter, that has usage and a rate. feeCurrency is
 // the active PriceBook's currency, which applies unless the terms set one.
 func (c Calculator) ClosedRows(run Run, window time.Time, usage []Usage, books PriceBooks, feeCurrency string) ([]Row, error) {
 	return c.rows(window, window.Add(hour.Length), usage, books, feeCurrency, c.Final(run, window))
@@ -94,23 +94,36 @@ func (c Calculator) rows(window, feeEnd time.Time, usage []Usage, books PriceBoo
 		if err != nil {
 			return nil, fmt.Errorf("cannot charge %s of hour %s: %w", meter.Subscription, window.Format(time.RFC3339), err)
 		}
-		row.Finalized = final
 		rows = append(rows, row)
 	}
-	if !c.metered {
-		return rows, nil
-	}
-	for _, m := range c.terms.Meters {
+	for _, m := range c.builtIn() {
 		row, used, err := m.row(window, usage, books)
 		if err != nil {
 			return nil, fmt.Errorf("cannot charge %s of hour %s: %w", m.Name, window.Format(time.RFC3339), err)
 		}
 		if used {
-			row.Finalized = final
 			rows = append(rows, row)
 		}
 	}
+	if len(c.terms.Custom) > 0 {
+		custom, err := c.terms.Custom.CustomRows(window, usage, books)
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, custom...)
+	}
+	for i := range rows {
+		rows[i].Finalized = final
+	}
 	return rows, nil
+}
+
+// builtIn returns the built-in meters that are charged.
+func (c Calculator) builtIn() Meters {
+	if !c.metered {
+		return nil
+	}
+	return c.terms.Meters
 }
 
 func (c Calculator) feeRow(window, end time.Time, currency string) (Row, error) {

@@ -32,6 +32,11 @@ func (ms Meters) Basis(name meter.Name) pricing.Basis {
 	return pricing.BasisUsage
 }
 
+// Cover reports whether a source belongs to one of the meters.
+func (ms Meters) Cover(source meter.Name) bool {
+	return slices.ContainsFunc(ms, func(m Meter) bool { return m.Name.Covers(source) })
+}
+
 // Terms are the fee and usage meters of an Offering. Both are optional.
 type Terms struct {
 	Fee    *tick.Terms // Nil if there is no fee.
@@ -69,17 +74,18 @@ func NewTerms(fee *tick.Terms, meters []Meter) (Terms, error) {
 
 // A Calculator computes the charges of one Subscription from its terms and active period.
 type Calculator struct {
-	terms   Terms
-	active  tick.ActivePeriod
-	fee     *tick.Fee
-	metered bool
+	terms      Terms
+	active     tick.ActivePeriod
+	fee        *tick.Fee
+	metered    bool
+	hasSources bool
 }
 
-// NewCalculator returns the calculator for an active period. Usage is charged only if the
-// terms have meters and hasSources is true, meaning that the Subscription has a
-// usage source that is not ignored.
+// NewCalculator returns the calculator for an active period. Measured usage is charged
+// only if hasSources is true, meaning that the Subscription has a usage source that is not
+// ignored.
 func NewCalculator(terms Terms, active tick.ActivePeriod, hasSources bool) Calculator {
-	c := Calculator{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0}
+	c := Calculator{terms: terms, active: active, metered: hasSources && len(terms.Meters) > 0, hasSources: hasSources}
 	if terms.Fee != nil {
 		fee := terms.Fee.Apply(active)
 		c.fee = &fee
@@ -87,9 +93,15 @@ func NewCalculator(terms Terms, active tick.ActivePeriod, hasSources bool) Calcu
 	return c
 }
 
-// Metered reports whether usage is charged. If so, an hour's charges cannot be
-// finalized before its measured usage is.
+// Metered reports whether built-in meters are charged. If so, an hour's charges cannot be
+// finalized before its allocations are.
 func (c Calculator) Metered() bool { return c.metered }
+
+// Custom returns the custom meters of the terms.
+func (c Calculator) Custom() Meters { return c.terms.Custom }
+
+// Uses reports whether one of [Calculator.Custom] can have usage, so that charges wait for it.
+func (c Calculator) Uses(m MeterProgress) bool { return m.Declared || c.hasSources }
 
 // SharesIdle reports whether the Subscription pays a share of idle cost.
 func (c Calculator) SharesIdle() bool { return c.terms.ShareIdle && c.metered }
@@ -115,9 +127,10 @@ func (c Calculator) Fee() (tick.Terms, tick.Fee, bool) {
 	return *c.terms.Fee, *c.fee, true
 }
 
-// SourceCount returns the maximum number of rows per hour.
+// SourceCount returns the maximum number of rows per hour, counting all classes of a custom
+// meter as one.
 func (c Calculator) SourceCount() int {
-	n := 0
+	n := len(c.terms.Custom)
 	if c.fee != nil {
 		n++
 	}

@@ -2,6 +2,7 @@ package charge
 
 import (
 	"math/big"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -20,19 +21,24 @@ type Usage struct {
 	Used *big.Rat
 }
 
-// Unrated returns the meters that have usage without a rate. That usage is
-// not billed, so callers should report it.
+// Unrated returns the meters, and the sources of custom meters, that have usage without a
+// rate. That usage is not billed, so callers should report it.
 func (c Calculator) Unrated(usage []Usage, books PriceBooks) []meter.Name {
-	if !c.metered {
-		return nil
-	}
 	var unrated []meter.Name
-	for _, m := range c.terms.Meters {
+	for _, m := range c.builtIn() {
 		for _, u := range usage {
 			if u.Meter == m.Name && !books.rated(u) && u.Quantity.Sign() > 0 {
 				unrated = append(unrated, m.Name)
 				break
 			}
+		}
+	}
+	for _, u := range usage {
+		if !c.terms.Custom.Cover(u.Meter) || u.Quantity.Sign() == 0 || slices.Contains(unrated, u.Meter) {
+			continue
+		}
+		if _, rated := books[u.BookID].Custom.Lookup(u.Meter); !rated {
+			unrated = append(unrated, u.Meter)
 		}
 	}
 	return unrated

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Run holds the times that are fixed for the duration of a charge run.
@@ -11,9 +12,18 @@ type Run struct {
 	// Hour is the start of the hour in progress.
 	Hour time.Time
 
-	// FinalBefore is the end of the hours whose measured usage can no longer change.
-	// It is never after Hour. If zero, no usage is final.
+	// FinalBefore is the end of the hours whose usage of the built-in meters can no longer
+	// change. It is never after Hour. If zero, no usage is final.
 	FinalBefore time.Time
+
+	// Custom has the same for each custom meter. No hour of a meter without an entry is final.
+	Custom map[meter.Name]MeterProgress
+}
+
+// MeterProgress says which hours of a custom meter can be finalized.
+type MeterProgress struct {
+	FinalBefore time.Time
+	Declared    bool // It needs no usage source.
 }
 
 // Windows are the hours that a run must write for one Subscription.
@@ -69,7 +79,7 @@ func (c Calculator) Windows(run Run, finalizedThrough time.Time) Windows {
 }
 
 // Final reports whether the rows of a closed hour can be finalized: immediately if
-// only a fee is charged, otherwise once the usage is final. All rows of an hour
+// only a fee is charged, otherwise once all usage that it pays for is final. All rows of an hour
 // are finalized together, because progress is stored as one timestamp per
 // Subscription, its watermark.
 func (c Calculator) Final(run Run, window time.Time) bool {
@@ -78,10 +88,16 @@ func (c Calculator) Final(run Run, window time.Time) bool {
 
 // finalEnd returns the end of the hours that the run can finalize.
 func (c Calculator) finalEnd(run Run) time.Time {
+	end := run.Hour
 	if c.metered && run.FinalBefore.Before(run.Hour) {
-		return run.FinalBefore
+		end = run.FinalBefore
 	}
-	return run.Hour
+	for _, m := range c.terms.Custom {
+		if p, known := run.Custom[m.Name]; (!known || c.Uses(p)) && p.FinalBefore.Before(end) {
+			end = p.FinalBefore
+		}
+	}
+	return end
 }
 
 // FinalThrough returns the new watermark: the start of the latest final hour in

@@ -20,7 +20,7 @@ type Workload struct {
 
 // Suffixes that controllers append to names, as in the Job backup-29584140 of a
 // CronJob or the ReplicaSet web-7c9d5f of an Argo Rollout. Keep these patterns in
-// sync with usage_matches.sql in package postgres.
+// sync with match_sources.sql in package postgres.
 var (
 	numberedJob    = regexp.MustCompile(`^(.*)-\d+$`)
 	timestampedJob = regexp.MustCompile(`^(.+)-(?:\d{8}|\d{10})$`)

@@ -1,0 +1,94 @@
+package postgres
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A CustomSubscription is a Subscription to read the usage of custom meters for.
+type CustomSubscription struct {
+	UID       string
+	VersionID int64 // The stored Subscription version that supplies the usage sources.
+	Active    tick.ActivePeriod
+	Hours     Hours         // The hours to read.
+	Meters    charge.Meters // The custom meters of its Offering.
+}
+
+// A SelectionQuery selects the usage of Subscriptions within Hours. Results refer to a
+// Subscription by its index.
+type SelectionQuery struct {
+	ClusterID     string
+	Hours         Hours
+	Subscriptions []CustomSubscription
+}
+
+// Meters returns the meters that any Subscription is charged for.
+func (q SelectionQuery) Meters() []meter.Name {
+	var names []meter.Name
+	for i := range q.Subscriptions {
+		for _, m := range q.Subscriptions[i].Meters {
+			if !slices.Contains(names, m.Name) {
+				names = append(names, m.Name)
+			}
+		}
+	}
+	return names
+}
+
+func (q SelectionQuery) args(meters []meter.Name) pgx.StrictNamedArgs {
+	n := len(q.Subscriptions)
+	versions, from, to := make([]int64, n), make([]int64, n), make([]int64, n)
+	firsts, ends, charged := make([]time.Time, n), make([]time.Time, n), make([]string, n)
+	for i := range q.Subscriptions {
+		s := &q.Subscriptions[i]
+		versions[i], from[i], to[i] = s.VersionID, s.Active.ActivatedAt.Unix(), MeteredSubscription{Active: s.Active}.activeToUnix()
+		names := make([]string, len(s.Meters))
+		for j, m := range s.Meters {
+			names[j] = string(m.Name)
+		}
+		firsts[i], ends[i], charged[i] = s.Hours.First, s.Hours.End, strings.Join(names, ",")
+	}
+	args := CustomQuery{ClusterID: q.ClusterID, Meters: meters, First: q.Hours.First, End: q.Hours.End}.args()
+	args["version_ids"], args["active_from"], args["active_to"] = versions, from, to
+	args["first_windows"], args["end_windows"], args["charged"] = firsts, ends, charged
+	return args
+}
+
+// SelectedSeries stands for Copies equal series that a Subscription selects. They have no
+// Workload. If the Subscription was active throughout the hour, there is one per source,
+// which is the sum of all and has no Minutes.
+type SelectedSeries struct {
+	charge.Series
+
+	SubscriptionIndex int
+	Copies            int64
+}
+
+// ReadSelectedSeries streams the series that each Subscription selects, of the meters that it
+// is charged for, ordered by index and hour. The connection is busy until the iteration ends.
+// For many Subscriptions, first call [PrepareInlineUsage].
+func ReadSelectedSeries(ctx context.Context, db DB, q SelectionQuery) iter.Seq2[SelectedSeries, error] {
+	return Stream[SelectedSeries](ctx, db, NewQuery("read the usage of custom meters", sqlFile("selected_series"), q.args(q.Meters())))
+}
+
+// A PricedHour is the PriceBook version and the kind that the ledger fixes for a meter and hour.
+type PricedHour struct {
+	Meter    meter.Name
+	Hour     time.Time
+	BookID   int64 // Zero without a PriceBook.
+	Declared bool
+}
+
+// PricedHours returns the recorded hours, in no particular order.
+func PricedHours(ctx context.Context, db DB, q CustomQuery) ([]PricedHour, error) {
+	return All[PricedHour](ctx, db, NewQuery("read the rates of custom meters", sqlFile("priced_meter_hours"), q.args()))
+}

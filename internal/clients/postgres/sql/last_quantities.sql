@@ -1,0 +1,6 @@
+-- The quantities in force for the Subscription subject.uid; see declarations.sql.
+SELECT q.spec -> 'quantities' AS quantities
+  FROM subscriptions AS q
+ WHERE q.cluster_id = @cluster_id AND q.uid = subject.uid AND q.spec ? 'quantities'
+ ORDER BY q.id DESC
+ LIMIT 1
