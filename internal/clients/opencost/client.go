@@ -20,6 +20,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
 )
 
 const (
@@ -62,25 +64,15 @@ type Client struct {
 // New returns a Client for a base URL, which may include a proxy's path prefix.
 // Errors from New and from the Client never contain credentials.
 func New(base string, o Options) (*Client, error) {
-	u, err := url.Parse(strings.TrimRight(base, "/"))
-	switch {
-	case err != nil:
-		return nil, errors.New("cannot use the OpenCost URL: it does not parse")
-	case u.Scheme != "http" && u.Scheme != "https":
-		return nil, fmt.Errorf("cannot use the OpenCost URL: scheme %q is neither http nor https", u.Scheme)
-	case u.Hostname() == "":
-		return nil, errors.New("cannot use the OpenCost URL: it has no host")
-	case strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@"):
-		// Part of the password was parsed as the host, which errors would repeat.
-		return nil, errors.New(`cannot use the OpenCost URL: it has "@" after the host; percent-encode "/", "?", "#" and "@" in the password`)
-	case u.RawQuery != "" || u.Fragment != "":
-		return nil, fmt.Errorf("cannot use the OpenCost URL at %q: it has a query or a fragment", u.Host)
+	u, err := names.Parse(base)
+	if err != nil {
+		return nil, err
 	}
 	if err := o.Auth.Validate(u); err != nil {
 		return nil, err
 	}
 	if o.Auth.CAFile != "" {
-		if o.Transport, err = o.Auth.transport(); err != nil {
+		if o.Transport, err = names.Transport(endpoint.Auth(o.Auth)); err != nil {
 			return nil, err
 		}
 	}
@@ -89,13 +81,7 @@ func New(base string, o Options) (*Client, error) {
 		auth:     o.Auth,
 		base:     u,
 		maxBytes: DefaultMaxBytes,
-		http: &http.Client{
-			Timeout:   DefaultTimeout,
-			Transport: o.Transport,
-			// A redirect indicates a wrong base URL, and following it could leak
-			// the credentials.
-			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		},
+		http:     &http.Client{Timeout: DefaultTimeout, Transport: o.Transport, CheckRedirect: endpoint.NoRedirect},
 	}
 	if o.Timeout > 0 {
 		c.http.Timeout = o.Timeout
@@ -157,7 +143,7 @@ func (c *Client) Allocations(ctx context.Context, q Query) iter.Seq2[Allocation,
 }
 
 func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool) error {
-	token, err := c.auth.token()
+	token, err := names.CurrentToken(endpoint.Auth(c.auth))
 	if err != nil {
 		return err
 	}
@@ -170,12 +156,12 @@ func (c *Client) stream(ctx context.Context, q Query, each func(Allocation) bool
 	b := &body{from: bufio.NewReaderSize(response.Body, readAhead), limit: c.maxBytes}
 	if response.StatusCode != http.StatusOK {
 		_, _ = io.CopyN(io.Discard, b, snippetBytes) // Fills the snippet.
-		return (&ResponseError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User).redactToken(token)
+		return (&ResponseError{Kind: ErrStatus, Detail: response.Status, Snippet: b.snippet()}).redact(c.base.User, token)
 	}
 
 	if err := decode(b, q, each); err != nil {
 		err.Snippet = b.snippet()
-		return err.redact(c.base.User).redactToken(token)
+		return err.redact(c.base.User, token)
 	}
 	return nil
 }
@@ -211,11 +197,7 @@ func (c *Client) get(ctx context.Context, q Query, token string) (*http.Response
 
 	response, err := c.http.Do(request)
 	if err != nil {
-		// A url.Error quotes the URL, including the user name.
-		if urlErr := (*url.Error)(nil); errors.As(err, &urlErr) {
-			err = urlErr.Err
-		}
-		return nil, fmt.Errorf("no response: %w", err)
+		return nil, fmt.Errorf("no response: %w", endpoint.WithoutURL(err))
 	}
 	return response, nil
 }
