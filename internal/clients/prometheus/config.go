@@ -1,0 +1,104 @@
+package prometheus
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
+)
+
+// The environment variables of a [Config]. The URL, the token and the headers are secrets.
+const (
+	URLVariable       = "PROMETHEUS_URL"
+	TokenVariable     = "PROMETHEUS_BEARER_TOKEN"      //nolint:gosec // The name of a variable.
+	TokenFileVariable = "PROMETHEUS_BEARER_TOKEN_FILE" //nolint:gosec // As above.
+	CAFileVariable    = "PROMETHEUS_CA_FILE"
+	HeadersVariable   = "PROMETHEUS_HEADERS"
+)
+
+// A Config says how to reach a server with Prometheus's query API.
+type Config struct {
+	endpoint.Auth
+
+	URL string // May include a path prefix, and a user and password.
+
+	// Headers are sent with each request: "Name: value" or "Name=value", one per line or, on
+	// a single line, separated by commas.
+	Headers string
+
+	// Local means that the files are not mounted into a pod, so errors do not suggest that.
+	Local bool
+}
+
+// FromEnvironment reads the variables without validating them. URL is empty if Prometheus
+// is not configured.
+func FromEnvironment(getenv func(string) string) Config {
+	get := func(name string) string { return strings.TrimSpace(strings.TrimPrefix(getenv(name), "\uFEFF")) }
+	return Config{
+		URL: get(URLVariable), Headers: get(HeadersVariable),
+		Auth: endpoint.Auth{Token: get(TokenVariable), TokenFile: get(TokenFileVariable), CAFile: get(CAFileVariable)},
+	}
+}
+
+func (c Config) names() endpoint.Names {
+	n := endpoint.Names{Server: "Prometheus", URL: URLVariable, Token: TokenVariable, TokenFile: TokenFileVariable, CAFile: CAFileVariable}
+	if !c.Local {
+		n.FileHint = endpoint.MountHint
+	}
+	return n
+}
+
+// Validate checks the settings, of which URL is required. It reads no file, and its error
+// contains no secret.
+func (c Config) Validate() error {
+	_, _, err := c.parse()
+	return err
+}
+
+func (c Config) parse() (*url.URL, http.Header, error) {
+	base, err := c.names().Parse(c.URL)
+	if err != nil {
+		if !strings.Contains(c.URL, "://") {
+			err = errors.New("it has no scheme") // What parses as one can be a user name.
+		}
+		return nil, nil, fmt.Errorf("%s must be a URL such as http://prometheus.monitoring:9090: %w", URLVariable, err)
+	}
+	headers, err := parseHeaders(c.Headers)
+	if err != nil {
+		return nil, nil, err
+	}
+	if headers.Get("Authorization") != "" && (base.User != nil || c.Token != "" || c.TokenFile != "") {
+		return nil, nil, fmt.Errorf("%s sets Authorization; remove it, or the bearer token or the user and password", HeadersVariable)
+	}
+	return base, headers, c.names().Validate(c.Auth, base)
+}
+
+var headerLine = regexp.MustCompile(`^([A-Za-z0-9_-]+) *[:=] *([!-~][ -~]*)$`)
+
+func parseHeaders(text string) (http.Header, error) {
+	separator := ","
+	if strings.Contains(text, "\n") {
+		separator = "\n"
+	}
+	headers := http.Header{}
+	for i, entry := range strings.Split(text, separator) {
+		if entry = strings.TrimSpace(entry); entry == "" {
+			continue
+		}
+		m := headerLine.FindStringSubmatch(entry)
+		if m == nil {
+			return nil, fmt.Errorf(`entry %d of %s must be a header in ASCII such as "X-Scope-OrgID: tenant"`, i+1, HeadersVariable)
+		}
+		switch name := http.CanonicalHeaderKey(m[1]); name {
+		case "Host", "Content-Type", "Content-Length", "Accept-Encoding", "Transfer-Encoding", "Connection":
+			return nil, fmt.Errorf("%s cannot set %s; remove it", HeadersVariable, name)
+		default:
+			headers.Add(name, m[2])
+		}
+	}
+	return headers, nil
+}

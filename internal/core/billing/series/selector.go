@@ -1,0 +1,123 @@
+package series
+
+import (
+	"errors"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// ErrNotSelector is returned for a Counter whose query is more than a series selector.
+var ErrNotSelector = errors.New(`a Counter's query must be a series selector such as http_requests_total{job="api"}, ` +
+	"without functions, operators, ranges or offsets; select the raw counter, or use type Gauge")
+
+const (
+	space  = `(?:\s|#[^\n]*(?:\n|$))*`
+	quoted = `"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`"
+)
+
+var (
+	selectorStart = regexp.MustCompile(`^` + space + `([a-zA-Z_:][a-zA-Z0-9_:]*)?` + space + `(\{)?` + space)
+	selectorEnd   = regexp.MustCompile(`^\}` + space + `$`)
+	nextMatcher   = regexp.MustCompile(`^([a-zA-Z_][a-zA-Z0-9_]*|` + quoted + `)` + space + `(?:(=~|!~|!=|=)` + space + `(` + quoted + `))?` + space + `(,?)` + space)
+	plainLabel    = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
+)
+
+// A Selector is a PromQL series selector.
+type Selector struct {
+	name     string // Before the braces.
+	matchers []matcher
+}
+
+// A matcher holds its parts as they are written. A quoted metric name has only a label.
+type matcher struct{ label, operator, value string }
+
+// ParseSelector splits a selector into its matchers, which Prometheus validates. The only
+// error is [ErrNotSelector].
+func ParseSelector(query string) (Selector, error) {
+	start := selectorStart.FindStringSubmatch(query)
+	s, rest := Selector{name: start[1]}, query[len(start[0]):]
+	if start[2] == "" {
+		if s.name == "" || rest != "" {
+			return Selector{}, ErrNotSelector
+		}
+		return s, nil
+	}
+	for more := true; more; {
+		m := nextMatcher.FindStringSubmatch(rest)
+		if m == nil {
+			break
+		}
+		s.matchers = append(s.matchers, matcher{m[1], m[2], m[3]})
+		rest, more = rest[len(m[0]):], m[4] != ""
+	}
+	if !selectorEnd.MatchString(rest) {
+		return Selector{}, ErrNotSelector
+	}
+	return s, nil
+}
+
+// String returns the selector without comments.
+func (s Selector) String() string {
+	parts := make([]string, len(s.matchers))
+	for i, m := range s.matchers {
+		parts[i] = m.label + m.operator + m.value
+	}
+	return s.name + "{" + strings.Join(parts, ",") + "}"
+}
+
+// Metric returns the name of the metric, or "" if the selector can match several.
+func (s Selector) Metric() string {
+	for _, m := range s.matchers {
+		switch {
+		case m.label == NameLabel && m.operator == "=":
+			return m.value[1 : len(m.value)-1]
+		case m.operator == "":
+			return strings.Trim(m.label, "\"'`")
+		}
+	}
+	return s.name
+}
+
+// cAdvisor reports whether the selector is for cAdvisor's metrics.
+func (s Selector) cAdvisor() bool {
+	const prefix = "container_"
+	return strings.HasPrefix(s.Metric(), prefix) || slices.ContainsFunc(s.matchers, func(m matcher) bool {
+		return m.label == NameLabel && m.operator == "=~" && strings.HasPrefix(m.value[1:], prefix)
+	})
+}
+
+// Narrow returns a selector for few other series than these. It leaves out the labels that
+// not all of them have.
+func (s Selector) Narrow(to []Labels) Selector {
+	s.matchers = slices.Clone(s.matchers)
+	for _, l := range to[0] {
+		values := make([]string, len(to))
+		for i := range to {
+			values[i] = regexp.QuoteMeta(to[i].Get(l.Name))
+		}
+		slices.Sort(values)
+		if l.Name != NameLabel && values[0] != "" && plainLabel.MatchString(l.Name) {
+			s.matchers = append(s.matchers, matcher{l.Name, "=~", strconv.Quote(strings.Join(slices.Compact(values), "|"))})
+		}
+	}
+	return s
+}
+
+// StartTimes returns a query for the latest start time of each counter within the last
+// [Lead], or "" if start times are unknown. s is the parsed query of d.
+func (d *Definition) StartTimes(s Selector) string {
+	starts, err := ParseSelector(d.StartTimeQuery)
+	switch {
+	case d.StartTimeQuery == "" && !s.cAdvisor():
+		return ""
+	case d.StartTimeQuery == "":
+		starts = Selector{name: "container_start_time_seconds", matchers: slices.DeleteFunc(slices.Clone(s.matchers), func(m matcher) bool {
+			return !slices.Contains([]string{NamespaceLabel, "pod", "container", "image", "id", "name", "job"}, m.label)
+		})}
+	case err != nil:
+		return "max_over_time((" + d.StartTimeQuery + "\n)[5m:15s])"
+	}
+	return "max_over_time(" + starts.String() + "[5m])"
+}
