@@ -1,4 +1,6 @@
 DROP INDEX subscriptions_with_quantities;
+DROP FUNCTION finops_schedule(JSONB);
+ALTER TABLE current_pricebooks DROP COLUMN schedule;
 
 CREATE OR REPLACE VIEW partition_spans AS
 SELECT parent.relname::text AS parent, part.span

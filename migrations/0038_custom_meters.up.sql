@@ -71,6 +71,16 @@ CREATE INDEX subscriptions_with_quantities ON subscriptions (cluster_id, uid, id
 -- The custom rates in force, as [{"meter", "class", "price", "perMonth"}].
 ALTER TABLE pricebooks ADD COLUMN custom_rates JSONB;
 
+-- The rows of a PriceBook with scheduled changes, as [{"from", "id", "currency"}]. The first has no "from".
+ALTER TABLE current_pricebooks ADD COLUMN schedule JSONB;
+
+CREATE FUNCTION finops_schedule(schedule JSONB) RETURNS TABLE (id BIGINT, currency TEXT, span TSTZRANGE)
+    LANGUAGE sql STABLE ROWS 3
+AS $$
+    SELECT s.id, s.currency, tstzrange(s."from", lead(s."from") OVER (ORDER BY s."from" NULLS FIRST))
+      FROM jsonb_to_recordset(schedule) AS s ("from" TIMESTAMPTZ, id BIGINT, currency TEXT)
+$$;
+
 -- A custom meter's source is its name, followed by a slash and the class if there is one. Its price need not be whole
 -- micros. NOT VALID skips a scan of the existing rows, which met a stricter rule.
 ALTER TABLE subscription_charges

@@ -6,6 +6,8 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,8 +30,28 @@ type PriceBook struct {
 
 // A PriceBookRow identifies a stored PriceBook version. ID is always positive.
 type PriceBookRow struct {
-	ID       int64
-	Currency string
+	ID       int64  `json:"id"`
+	Currency string `json:"currency"`
+}
+
+// A DatedRow is the version of a PriceBook that is in force from an hour on.
+type DatedRow struct {
+	PriceBookRow
+
+	From time.Time `json:"from,omitzero"` // Zero for the first.
+}
+
+// A PriceBookSchedule lists the versions of a PriceBook in order of time.
+type PriceBookSchedule []DatedRow
+
+// At returns the version in force at a time, or nil if the schedule is empty.
+func (s PriceBookSchedule) At(t time.Time) *PriceBookRow {
+	for _, row := range slices.Backward(s) {
+		if !row.From.After(t) {
+			return &row.PriceBookRow
+		}
+	}
+	return nil
 }
 
 // hash covers only the fields that affect prices: the currency and the rates.
@@ -48,24 +70,39 @@ func (b PriceBook) hash() string {
 	return hex.EncodeToString(sum[:])
 }
 
-// StorePriceBook finds or inserts the version with b's currency and rates, and
-// records it as the PriceBook's current version.
+// StorePriceBook is [StoreSchedule] for a PriceBook without scheduled changes.
 func StorePriceBook(ctx context.Context, db DB, clusterID string, b PriceBook, at time.Time) (PriceBookRow, error) {
-	row, err := b.store(ctx, db, clusterID, at)
-	if err == nil {
-		_, err = db.Exec(ctx, sqlFile("keep_current_pricebook"), pgx.StrictNamedArgs{
-			"cluster_id": clusterID, "uid": b.UID, "pricebook_id": row.ID, "since": at,
-		})
-	}
+	schedule, err := StoreSchedule(ctx, db, clusterID, b, []pricing.Dated{{Prices: b.Prices}}, at)
 	if err != nil {
-		return PriceBookRow{}, fmt.Errorf("cannot store price book \"%s/%s\": %w", b.Namespace, b.Name, err)
+		return PriceBookRow{}, err
 	}
-	return row, nil
+	return schedule[0].PriceBookRow, nil
+}
+
+// StoreSchedule finds or inserts a version of b for each entry of a
+// [pricing.PriceBook.Timeline], and records them as the PriceBook's current content.
+func StoreSchedule(ctx context.Context, db DB, clusterID string, b PriceBook, timeline []pricing.Dated, at time.Time) (PriceBookSchedule, error) {
+	schedule := make(PriceBookSchedule, len(timeline))
+	what := fmt.Sprintf("store price book \"%s/%s\"", b.Namespace, b.Name)
+	for i, dated := range timeline {
+		b.Prices = dated.Prices
+		row, err := b.store(ctx, db, clusterID, at)
+		if err != nil {
+			return nil, fmt.Errorf("cannot %s: %w", what, err)
+		}
+		schedule[i] = DatedRow{PriceBookRow: row, From: dated.From}
+	}
+	args := pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": b.UID, "pricebook_id": schedule.At(at).ID, "since": at, "schedule": nil}
+	if len(schedule) > 1 {
+		args["schedule"] = schedule
+	}
+	return schedule, exec(ctx, db, NewQuery(what, sqlFile("keep_current_pricebook"), args))
 }
 
 func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.Time) (PriceBookRow, error) {
 	args := pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": b.UID, "content_hash": b.hash()}
-	id, err := One[int64](ctx, db, NewQuery("", sqlFile("find_pricebook"), args))
+	find := NewQuery("", sqlFile("find_pricebook"), maps.Clone(args))
+	id, err := One[int64](ctx, db, find)
 	if errors.Is(err, pgx.ErrNoRows) {
 		args["namespace"], args["name"], args["generation"], args["currency"], args["first_seen_at"] = b.Namespace, b.Name, b.Generation, b.Currency, at
 		args["custom_rates"] = b.Custom
@@ -75,18 +112,27 @@ func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.T
 		}
 		id, err = One[int64](ctx, db, NewQuery("", sqlFile("add_pricebook"), args))
 	}
+	if errors.Is(err, pgx.ErrNoRows) { // Another collector inserted it first.
+		id, err = One[int64](ctx, db, find)
+	}
 	return PriceBookRow{ID: id, Currency: b.Currency}, err
 }
 
-// LastPriceBook returns the last valid version of a PriceBook, or false if none was
+// LastPriceBook returns the last valid content of a PriceBook, or nil if none was
 // stored. It need not have the highest ID: reverted rates reuse their earlier row.
-func LastPriceBook(ctx context.Context, db DB, clusterID, uid string) (PriceBookRow, bool, error) {
-	row, err := One[PriceBookRow](ctx, db, NewQuery(fmt.Sprintf("read the last row of price book %q", uid), sqlFile("last_pricebook"),
+func LastPriceBook(ctx context.Context, db DB, clusterID, uid string) (PriceBookSchedule, error) {
+	last, err := One[struct{ Schedule PriceBookSchedule }](ctx, db, NewQuery(fmt.Sprintf("read the last row of price book %q", uid), sqlFile("last_pricebook"),
 		pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid}))
 	if errors.Is(err, pgx.ErrNoRows) {
-		return row, false, nil
+		return nil, nil
 	}
-	return row, err == nil, err
+	return last.Schedule, err
+}
+
+// RepriceProvisional gives provisional allocations the scheduled rates of their hour, if
+// their PriceBook has a schedule. They may be finalized without being fetched again.
+func RepriceProvisional(ctx context.Context, db DB, clusterID string) error {
+	return exec(ctx, db, NewQuery("apply scheduled rates to provisional allocations", sqlFile("reprice_provisional"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }
 
 // RecordedPriceBooks returns all of a cluster's PriceBook versions.

@@ -49,8 +49,8 @@ func TestStorePriceBook(t *testing.T) {
 
 func TestLastPriceBook(t *testing.T) {
 	pool := pgtest.Database(t).Pool
-	if _, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA); known || err != nil {
-		t.Errorf("LastPriceBook() before any store = %t, %v, want false, nil", known, err)
+	if last, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA); last != nil || err != nil {
+		t.Errorf("LastPriceBook() before any store = %v, %v, want nil, nil", last, err)
 	}
 
 	for _, cpu := range []money.Micros{1, 2} {
@@ -66,17 +66,17 @@ func TestLastPriceBook(t *testing.T) {
 		if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, first, allocationHour); err != nil {
 			t.Fatal(err)
 		}
-		back, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)
-		if diff := cmp.Diff(postgres.PriceBookRow{ID: 1, Currency: "EUR"}, back); diff != "" || !known || err != nil {
-			t.Errorf("reverted rates: known = %t, %v; -want, +got:\n%s", known, err, diff)
+		back, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)
+		if diff := cmp.Diff(&postgres.PriceBookRow{ID: 1, Currency: "EUR"}, back.At(allocationHour)); diff != "" || err != nil {
+			t.Errorf("reverted rates: %v; -want, +got:\n%s", err, diff)
 		}
 	}
 	other := postgres.PriceBook{Namespace: "finops", Name: "tariff", UID: uidA, Prices: pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: 2}}}
 	if _, err := postgres.StorePriceBook(t.Context(), pool, cluster, other, allocationHour); err != nil {
 		t.Fatal(err)
 	}
-	got, known, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)
-	if diff := cmp.Diff(postgres.PriceBookRow{ID: 2, Currency: "EUR"}, got); diff != "" || !known || err != nil {
-		t.Errorf("known = %t, %v; -want, +got:\n%s", known, err, diff)
+	got, err := postgres.LastPriceBook(t.Context(), pool, cluster, uidA)
+	if diff := cmp.Diff(&postgres.PriceBookRow{ID: 2, Currency: "EUR"}, got.At(allocationHour)); diff != "" || err != nil {
+		t.Errorf("%v; -want, +got:\n%s", err, diff)
 	}
 }

@@ -112,7 +112,7 @@ func (r *run) fetchHour(ctx context.Context, h time.Time) *fetchedHour {
 		Fresh:       !before.HasOpen && !before.HasFinal,
 		PartlyFinal: before.HasFinal,
 		Finalized:   r.Settings.Limits.Finalizes(h, r.pinned, r.now),
-		PriceBook:   r.book,
+		PriceBook:   r.book.At(h),
 		CollectedAt: r.now,
 		Rules:       collection.RulesFor(r.Settings.DataSource, r.scope.Aggregation),
 	}}

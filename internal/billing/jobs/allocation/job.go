@@ -20,6 +20,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/rates"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -94,7 +95,7 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 		if s := costJob.Spec.Sharding; s != nil {
 			j.Log.Info("Sharding OpenCost queries by namespace", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
 		}
-		books, err := j.priceBooks(ctx)
+		books, err := rates.List(ctx, j.Kube, j.Settings.Timeouts.Kubernetes)
 		if err != nil {
 			return err
 		}
@@ -111,9 +112,8 @@ func (j *Job) collect(ctx context.Context, started time.Time) error {
 			book:    book,
 			pinned:  pinned,
 			now:     started,
-
-			idlePrices: idlePrices(books, book),
 		}
+		r.idlePrices, r.activeBook = idlePrices(books, book.At(started))
 		return r.do(ctx)
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -317,6 +318,51 @@ func TestPriceBookChanges(t *testing.T) {
 	want := []string{"9 31000", "10 40000", "11 40000", "12 40000"}
 	got := w.list(`SELECT extract(epoch FROM a.hour - '2026-04-01T00:00:00Z')::bigint / 3600 || ' ' || b.cpu_hour_micros
 		FROM provider_allocations AS a JOIN pricebooks AS b ON b.id = a.pricebook_id GROUP BY a.hour, b.cpu_hour_micros ORDER BY a.hour`)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("rates by hour: -want, +got:\n%s", diff)
+	}
+}
+
+// TestScheduledRates checks that an hour gets its own rates when it is collected late, when
+// the PriceBook is invalid, and when it is finalized without being fetched again.
+func TestScheduledRates(t *testing.T) {
+	book := priceBook("finops", "tariff", true)
+	book.Status.ActivePricing = map[string]string{"CPU": "0.062", "RAM": "0", "GPU": "0"}
+	w := newFixture(t, book)
+	w.settings.Limits.LookbackHours = 1
+	schedule := func(hour int, rate v1alpha1.Decimal) {
+		t.Helper()
+		book.Spec.Scheduled = append(book.Spec.Scheduled, v1alpha1.ScheduledRates{
+			From: metav1.NewTime(at(hour)), Rates: &v1alpha1.ScheduledPriceRates{CPUHour: rate},
+		})
+		if err := w.kube.Update(t.Context(), book); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	w.collect(8)
+	schedule(12, "0.07")
+	schedule(10, "0.062")
+	w.enableIdle(1)
+	w.respondIdle(9, idleCost(9, "30"))
+	w.respondIdle(10, idleCost(10, "30"))
+	w.collect(11)
+	got := w.list("SELECT concat_ws(' ', amount_micros, rate_micros) FROM idle_hours WHERE meter = 'cpuHour' AND amount_micros > 0 ORDER BY hour")
+	if diff := cmp.Diff([]string{"15000000 31000", "30000000 62000"}, got); diff != "" {
+		t.Errorf("idle cost: -want, +got:\n%s", diff)
+	}
+
+	schedule(12, "9") // The same hour twice is invalid.
+	w.collect(13)
+
+	book.Spec.Scheduled = book.Spec.Scheduled[:2]
+	schedule(13, "0.08")
+	w.settings.Limits.LookbackHours, w.settings.Limits.BackfillHours = 0, 0
+	w.collect(15)
+
+	want := []string{"7 31000 t", "8 31000 t", "9 31000 t", "10 62000 t", "11 62000 t", "12 70000 t", "13 80000 t", "15 80000 f"}
+	got = w.list(`SELECT concat_ws(' ', extract(epoch FROM a.hour - '2026-04-01T00:00:00Z')::bigint / 3600, b.cpu_hour_micros, is_finalized)
+		FROM provider_allocations AS a JOIN pricebooks AS b ON b.id = a.pricebook_id GROUP BY a.hour, b.cpu_hour_micros, is_finalized ORDER BY a.hour`)
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("rates by hour: -want, +got:\n%s", diff)
 	}

@@ -12,9 +12,11 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/rates"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
 // progressEvery is the number of hours between progress logs while a run catches up on
@@ -31,11 +33,12 @@ type run struct {
 	pool    *pgxpool.Pool
 	scope   postgres.Scope
 	costJob *v1alpha1.CostJob
-	book    *postgres.PriceBookRow // Nil if no PriceBook is usable.
-	pinned  time.Time              // The scheduled hour, which the run treats as the current one.
-	now     time.Time              // The start time, used for all decisions.
+	book    rates.Book
+	pinned  time.Time // The scheduled hour, which the run treats as the current one.
+	now     time.Time // The start time, used for all decisions.
 
 	idlePrices idle.Prices
+	activeBook pricing.PriceBook // The source of idlePrices.
 
 	ledger collection.Ledger // The outcome of each hour in earlier runs.
 	stats  runStats
@@ -252,6 +255,9 @@ func (r *run) finalize(ctx context.Context) error {
 		r.warn(ctx, r.costJob, e.Reason, e.Message)
 	}
 
+	if err := postgres.RepriceProvisional(bounded, r.pool, r.scope.ClusterID); err != nil {
+		return err
+	}
 	finalized, err := postgres.FinalizeRemaining(bounded, r.pool, r.scope, bounds, r.now)
 	if err != nil {
 		return err

@@ -4,4 +4,5 @@ INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, 
                         network_gib_micros, custom_rates, content_hash, first_seen_at)
 VALUES (@cluster_id, @namespace, @name, @uid, @generation, @currency, @cpuHour, @spotCPUHour, @ramGbHour, @spotRAMGbHour,
         @pvGbHour, @gpuHour, @networkGiB, nullif(@custom_rates::jsonb, 'null'), @content_hash, @first_seen_at)
+ON CONFLICT (cluster_id, uid, content_hash) DO NOTHING
 RETURNING id;

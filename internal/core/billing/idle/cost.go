@@ -39,3 +39,21 @@ func NewCosts(reported map[meter.Name]decimal.Decimal) (Costs, error) {
 	}
 	return costs, nil
 }
+
+// Reprice converts costs that OpenCost computed with some prices to the rates due, and
+// returns the prices that then apply. A cost that cannot be converted, such as one computed
+// with a rate of zero, keeps its rate.
+func (c Costs) Reprice(used Prices, due charge.Rates) (Costs, Prices) {
+	costs := maps.Clone(c)
+	used.Rates = maps.Clone(used.Rates)
+	for m, from := range used.Rates {
+		if from == 0 {
+			continue
+		}
+		exact := big.NewRat(int64(due[m]), int64(from))
+		if amount, err := money.Floor(exact.Mul(exact, big.NewRat(int64(c[m]), 1))); err == nil && amount <= charge.DefaultMaxAmount {
+			costs[m], used.Rates[m] = amount, due[m]
+		}
+	}
+	return costs, used
+}

@@ -24,9 +24,11 @@ type PriceBook struct {
 	Mode       string
 	Currency   string
 
-	// Rates is nil if the block is absent, which is an error in currency mode. An
-	// empty block is valid and leaves all rates unset.
-	Rates Rates
+	// Rates is nil if the block is absent, which is an error in currency mode unless
+	// Custom or Scheduled is set. An empty block is valid and leaves all rates unset.
+	Rates     Rates
+	Custom    []ListedRate
+	Scheduled []Change // In the order of the spec.
 }
 
 // errNoRates appears in a condition, so it uses API field names.
@@ -43,12 +45,15 @@ type Prices struct {
 	Custom   CustomRates `json:"customRates,omitempty"`
 }
 
-// Prices returns the PriceBook's prices. Their Rates are nil unless it is in currency mode
-// and passes [PriceBook.Validate].
+// Prices returns the PriceBook's prices before any scheduled change. Their Rates are nil
+// unless it is in currency mode and passes [PriceBook.Validate].
 func (b PriceBook) Prices() Prices {
 	p := Prices{Currency: b.Currency}
 	if b.Mode == Currency {
 		p.Rates, _, _ = b.parsedRates()
+	}
+	if p.Rates != nil {
+		p.Custom, _ = parseCustom("", b.Custom)
 	}
 	return p
 }
@@ -84,10 +89,21 @@ func (b PriceBook) Validate() (note string, err error) {
 	return strings.Join(notes, "; "), err
 }
 
-// parsedRates parses the rates of a currency-mode PriceBook.
+// parsedRates validates a currency-mode PriceBook and returns its built-in rates.
 func (b PriceBook) parsedRates() (ParsedRates, []string, error) {
-	if b.Rates == nil {
+	if b.Rates == nil && len(b.Custom) == 0 && len(b.Scheduled) == 0 {
 		return nil, nil, errNoRates
 	}
-	return Parse(b.Rates)
+	rates, notes, err := Parse(b.Rates)
+	if err != nil {
+		return nil, nil, err
+	}
+	if _, err := parseCustom("customRates", b.Custom); err != nil {
+		return nil, nil, err
+	}
+	later, err := b.checkSchedule()
+	if err != nil {
+		return nil, nil, err
+	}
+	return rates, append(notes, later...), nil
 }
