@@ -166,6 +166,11 @@ func leadingDigits(s string) (digits, rest string) {
 // FromInt returns n as a Decimal.
 func FromInt(n int64) Decimal { return Decimal{small: n} }
 
+// FromBig returns coefficient × 10^exponent. The exponent must not be positive.
+func FromBig(coefficient *big.Int, exponent int32) Decimal {
+	return canonical(new(big.Int).Set(coefficient), exponent)
+}
+
 // FromMicros returns n / 1,000,000 as a Decimal.
 func FromMicros(n int64) Decimal { return canonicalSmall(n, -6) }
 

@@ -1,0 +1,143 @@
+// Package contract holds the rules of monthly terms and BillingAccounts: which account a
+// Subscription belongs to, what a month's quantity weighs, which discount applies and how
+// prepaid credits are drawn. Its types decode the JSON of the API's specs.
+package contract
+
+import (
+	"cmp"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// An Account is a BillingAccount.
+type Account struct {
+	UID  string `json:"uid"`
+	Name string `json:"name"`
+
+	CreatedAt time.Time `json:"createdAt"`
+	DeletedAt time.Time `json:"deletedAt,omitzero"`
+
+	Selector  Selector          `json:"namespaceSelector"`
+	BillTo    *statement.BillTo `json:"billTo,omitempty"`
+	Discounts []Discount        `json:"discounts,omitempty"`
+	Minimum   *Minimum          `json:"minimum,omitempty"`
+	Credits   []Credit          `json:"credits,omitempty"`
+	Budget    *Budget           `json:"budget,omitempty"`
+}
+
+// Months is a range of months such as 2027-01 that includes both ends. An empty end is open.
+type Months struct {
+	From  string `json:"from,omitempty"`
+	Until string `json:"until,omitempty"`
+}
+
+// Contains reports whether a month is in the range.
+func (m Months) Contains(month bill.Period) bool {
+	return m.From <= month.String() && !m.EndsBefore(month)
+}
+
+// EndsBefore reports whether the range is over when a month starts.
+func (m Months) EndsBefore(month bill.Period) bool { return m.Until != "" && m.Until < month.String() }
+
+// Meters limit a discount or a credit. Without any, it applies to all amounts, including
+// those that have no meter.
+type Meters []meter.Name
+
+func (ms Meters) cover(source meter.Name) bool {
+	return len(ms) == 0 || slices.Contains(ms, source.Meter())
+}
+
+// A Discount reduces amounts by a percentage.
+type Discount struct {
+	Months
+
+	ID      string          `json:"id"`
+	Percent decimal.Decimal `json:"percent"`
+	Meters  Meters          `json:"meters,omitempty"`
+}
+
+// A Sum is an amount of money in currency units.
+type Sum struct {
+	Amount   decimal.Decimal `json:"amount"`
+	Currency string          `json:"currency"`
+}
+
+// Micros returns the amount, rounded down. The only error is [money.ErrOverflow].
+func (s Sum) Micros() (money.Micros, error) {
+	exact := s.Amount.Rat()
+	return money.Floor(exact.Mul(exact, big.NewRat(money.PerUnit, 1)))
+}
+
+// A Minimum is the least that a month costs after discounts.
+type Minimum struct {
+	Months
+	Sum
+}
+
+// A Budget is the amount planned for a month. Thresholds are percentages of it.
+type Budget struct {
+	Sum
+
+	Thresholds []int `json:"thresholds,omitempty"`
+}
+
+// During returns the account with only the terms that apply to a month, and its credits in
+// the order in which they are drawn.
+func (a *Account) During(month bill.Period) Account {
+	in := *a
+	in.Budget = nil
+	in.Discounts = slices.DeleteFunc(slices.Clone(a.Discounts), func(d Discount) bool { return !d.Contains(month) })
+	in.Credits = slices.DeleteFunc(slices.Clone(a.Credits), func(c Credit) bool { return !c.Contains(month) })
+	const never = "never" // Sorts after every month.
+	slices.SortFunc(in.Credits, func(x, y Credit) int {
+		return cmp.Or(cmp.Compare(cmp.Or(x.Until, never), cmp.Or(y.Until, never)), cmp.Compare(x.ID, y.ID))
+	})
+	if a.Minimum != nil && !a.Minimum.Contains(month) {
+		in.Minimum = nil
+	}
+	return in
+}
+
+// Discount returns the largest discount for a source, the one with the lower id on a tie,
+// or nil. It ignores months; see [Account.During].
+func (a *Account) Discount(source meter.Name) *Discount {
+	var best *Discount
+	for i := range a.Discounts {
+		d := &a.Discounts[i]
+		if d.Meters.cover(source) && (best == nil || cmp.Or(d.Percent.Cmp(best.Percent), cmp.Compare(best.ID, d.ID)) > 0) {
+			best = d
+		}
+	}
+	return best
+}
+
+// ExistedAtEndOf reports whether the account existed when a month ended.
+func (a *Account) ExistedAtEndOf(month bill.Period) bool {
+	return a.CreatedAt.Before(month.To) && (a.DeletedAt.IsZero() || !a.DeletedAt.Before(month.To))
+}
+
+// OwesMinimum reports whether the minimum is due for a month in which the account has no
+// charges. It is not for one before the account existed, unless the minimum names its start.
+func (a *Account) OwesMinimum(month bill.Period) bool {
+	m := a.Minimum
+	return m != nil && m.Contains(month) && (a.ExistedAtEndOf(month) || m.From != "" && a.DeletedAt.IsZero())
+}
+
+// A Record holds the inputs of a month's contracts that can change later. A close stores its
+// JSON, and the month is settled again on the same terms.
+type Record struct {
+	Period   bill.Period `json:"period"`
+	Accounts []Account   `json:"accounts"` // As [Account.During] returns them.
+
+	// Members maps Subscription uids to account uids, or to "" for those without an account.
+	Members map[string]string `json:"members"`
+
+	Reratings []string `json:"reratings"` // The ids of those in effect, oldest first.
+}

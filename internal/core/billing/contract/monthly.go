@@ -1,0 +1,95 @@
+package contract
+
+import (
+	"math/big"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// Monthly are the terms that apply to a month's quantity of one source.
+type Monthly struct {
+	Scope     string          `json:"scope,omitempty"`
+	RoundUpTo decimal.Decimal `json:"roundUpTo"` // Zero does not round.
+	Included  decimal.Decimal `json:"included"`
+	Tiers     Tiers           `json:"tiers"`
+}
+
+// PerAccount reports whether the quantities of an account's Subscriptions are added up.
+func (m *Monthly) PerAccount() bool { return m.Scope == "Account" }
+
+// Tiers weight a quantity. Without steps, its weight is 1.
+type Tiers struct {
+	Mode  string `json:"mode,omitempty"`
+	Steps []Step `json:"steps,omitempty"`
+}
+
+// A Step is the range of quantities above the previous step and up to UpTo, inclusive.
+type Step struct {
+	UpTo        *decimal.Decimal `json:"upTo,omitempty"` // Nil in the last.
+	FactorMilli int64            `json:"factorMilli"`
+}
+
+// A Weighing shows how terms turn a quantity into the one that is paid for.
+type Weighing struct {
+	Quantity decimal.Decimal `json:"quantity"`
+	Rounded  decimal.Decimal `json:"rounded"`
+	Billable decimal.Decimal `json:"billable"` // After the included quantity.
+	Weighted decimal.Decimal `json:"weighted"` // After the tiers.
+}
+
+// Weigh applies the terms to a quantity that is not negative.
+func (m *Monthly) Weigh(quantity decimal.Decimal) Weighing {
+	w := Weighing{Quantity: quantity, Rounded: quantity}
+	if m.RoundUpTo.Sign() > 0 {
+		ratio := new(big.Rat).Quo(quantity.Rat(), m.RoundUpTo.Rat())
+		multiples := new(big.Int).Div(new(big.Int).Neg(ratio.Num()), ratio.Denom())
+		w.Rounded = decimal.FromBig(multiples.Neg(multiples), 0).Mul(m.RoundUpTo)
+	}
+	if w.Rounded.Cmp(m.Included) > 0 {
+		w.Billable = w.Rounded.Sub(m.Included)
+	}
+	w.Weighted = m.Tiers.weigh(w.Billable)
+	return w
+}
+
+func (t Tiers) weigh(quantity decimal.Decimal) decimal.Decimal {
+	var sum, below decimal.Decimal
+	for i, s := range t.Steps {
+		factor := decimal.FromBig(big.NewInt(s.FactorMilli), -3)
+		switch reached := s.UpTo == nil || i == len(t.Steps)-1 || quantity.Cmp(*s.UpTo) <= 0; {
+		case reached && t.Mode == "Volume":
+			return quantity.Mul(factor)
+		case reached:
+			return sum.Add(quantity.Sub(below).Mul(factor))
+		case s.UpTo.Cmp(below) > 0:
+			sum, below = sum.Add(s.UpTo.Sub(below).Mul(factor)), *s.UpTo
+		}
+	}
+	return quantity
+}
+
+// Pricing is the part of an Offering's spec.pricing that has monthly terms.
+type Pricing struct {
+	ResourcePricing []MeterPricing `json:"resourcePricing"`
+	CustomMeters    []MeterPricing `json:"customMeters"`
+}
+
+// MeterPricing is one entry of [Pricing].
+type MeterPricing struct {
+	Name    meter.Name `json:"name"`
+	Monthly *Monthly   `json:"monthly"`
+}
+
+// Terms returns the monthly terms by meter.
+func (p Pricing) Terms() map[meter.Name]*Monthly {
+	terms := map[meter.Name]*Monthly{}
+	for _, list := range [][]MeterPricing{p.ResourcePricing, p.CustomMeters} {
+		for _, m := range list {
+			if m.Monthly != nil && m.Name != meter.Subscription {
+				terms[m.Name] = m.Monthly
+			}
+		}
+	}
+	return terms
+}
