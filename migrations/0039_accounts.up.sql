@@ -49,3 +49,35 @@ CREATE TRIGGER version_is_history BEFORE UPDATE ON subscription_sets
         (NEW.id, NEW.generation, NEW.created_at, NEW.valid_from, NEW.uid, NEW.cluster_id, NEW.name, NEW.spec))
     EXECUTE FUNCTION finops_refuse_change('a version is history; only deleted_at may be set');
 ALTER TABLE subscription_sets ENABLE ALWAYS TRIGGER version_is_history;
+
+-- The terms and members of the accounts, as one object per month that a close settled.
+ALTER TABLE billing_periods ADD COLUMN contracts JSONB;
+
+-- The statement of a BillingAccount has an empty namespace, and names one on each line of a Subscription.
+ALTER TABLE statements
+    ADD COLUMN account TEXT COLLATE "C",
+    ADD COLUMN account_uid UUID,
+    ADD COLUMN bill_to JSONB;
+
+ALTER TABLE statement_lines
+    ADD COLUMN namespace TEXT COLLATE "C",
+    ADD COLUMN term_id TEXT COLLATE "C",
+    ALTER COLUMN subscription_uid DROP NOT NULL,
+    ALTER COLUMN subscription_version_id DROP NOT NULL;
+
+-- quantity is what a re-rating adds to the quantity that monthly terms weigh.
+ALTER TABLE adjustments
+    ADD COLUMN account TEXT COLLATE "C",
+    ADD COLUMN account_uid UUID,
+    ADD COLUMN term_id TEXT COLLATE "C",
+    ADD COLUMN quantity NUMERIC,
+    ALTER COLUMN subscription_uid DROP NOT NULL,
+    ALTER COLUMN subscription_version_id DROP NOT NULL,
+    DROP CONSTRAINT id_is_valid,
+    DROP CONSTRAINT kind_is_known,
+    ADD CONSTRAINT id_is_valid CHECK (
+        id ~ '^[a-z0-9][a-z0-9.-]{0,62}$' OR kind = 'idle' AND id ~ '^idle:[0-9]{4}-[0-9]{2}$'
+        OR kind IN ('terms', 'discount', 'shortfall', 'prepaid') AND id ~ '^contract:[0-9]{4}-[0-9]{2}$'),
+    ADD CONSTRAINT kind_is_known CHECK (kind IN ('credit', 'correction', 'rerate', 'idle', 'terms', 'discount', 'shortfall', 'prepaid')),
+    ADD CONSTRAINT adjustment_has_a_payer CHECK (
+        subscription_uid IS NOT NULL AND subscription_version_id IS NOT NULL OR kind IN ('shortfall', 'prepaid') AND account_uid IS NOT NULL);

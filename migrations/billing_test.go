@@ -87,6 +87,7 @@ var billingViolations = map[string][]violation{
 	"adjustment_names_its_subscription": {{"", "adjustments", record{"id": "c3", "reverses": "c2", "subscription_version_id": 99}}},
 	"id_is_valid":                       {{"", "adjustments", record{"id": "C1"}}, {"Only idle shares have this id.", "adjustments", record{"id": "idle:2026-11"}}},
 	"kind_is_known":                     {{"", "adjustments", record{"kind": "charge"}}},
+	"adjustment_has_a_payer":            {{"", "adjustments", record{"subscription_uid": nil}}},
 	"meter_is_known":                    {{"", "adjustments", record{"meter": "CPU"}}},
 	"credit_is_negative":                {{"Only the reversal of a credit is positive.", "adjustments", record{"reverses": nil}}},
 	"reason_is_given":                   {{"", "adjustments", record{"reason": ""}}},

@@ -27,7 +27,7 @@ CREATE SCHEMA IF NOT EXISTS finops_hub;
 CREATE TABLE IF NOT EXISTS finops_hub.servers (name TEXT COLLATE "C" PRIMARY KEY, schema_version BIGINT NOT NULL)`
 
 // importedTables are the relations that bills and exports read.
-const importedTables = `finops_schema_migrations, cluster_ids, partition_spans, offerings, subscriptions, subscription_restores, restore_evidence,
+const importedTables = `finops_schema_migrations, cluster_ids, billing_accounts, partition_spans, offerings, subscriptions, subscription_restores, restore_evidence,
 subscription_namespaces, subscription_watermarks, subscription_charges, adjustments, billing_periods, billing_cutoffs, statements, statement_lines,
 pricebooks, usage_claims, idle_hours, reratings, rerated_quantities`
 

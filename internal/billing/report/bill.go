@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Summary holds the totals of a bill.
@@ -21,18 +23,23 @@ type Summary struct {
 	// Forecast is the expected total of the whole month. It is nil unless requested.
 	Forecast *bill.Sums `json:"forecast,omitempty"`
 
-	// Estimated is the part of Total that closing the month would book: its idle shares.
+	// Estimated is the part of Total that closing the month would book: idle shares,
+	// monthly terms, discounts, shortfalls and prepaid credits.
 	Estimated bill.Sums `json:"estimated,omitempty"`
 
 	// IdlePending is true if closing the month will book shares of idle cost.
 	IdlePending bool `json:"idlePending,omitempty"`
+
+	// ContractsPending is the same for monthly terms, discounts, shortfalls and prepaid credits.
+	ContractsPending bool `json:"contractsPending,omitempty"`
 }
 
 // Add adds an entry to the totals, or returns money.ErrOverflow.
 func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 	var err error
 	if e.Estimated {
-		s.IdlePending, err = true, s.Estimated.Add(e.Currency, e.Amount)
+		s.IdlePending, s.ContractsPending = s.IdlePending || e.Kind == "", s.ContractsPending || e.Kind != ""
+		err = s.Estimated.Add(e.Currency, e.Amount)
 	}
 	return errors.Join(err, s.Total.Add(e.Currency, e.Amount), s.Provisional.Add(e.Currency, provisional))
 }
@@ -43,6 +50,48 @@ type Bill struct {
 	Summary
 
 	Items []bill.Item `json:"items"`
+
+	// Accounts are the amounts that follow from BillingAccounts. Items do not include them.
+	Accounts []AccountItem `json:"accounts,omitempty"`
+}
+
+// An AccountItem is the amount of one step of a BillingAccount's contract.
+type AccountItem struct {
+	Account  string         `json:"account"`
+	Kind     statement.Kind `json:"kind"`
+	TermID   string         `json:"termId,omitempty"`
+	Total    bill.Sums      `json:"total"`
+	Forecast bill.Sums      `json:"forecast,omitempty"`
+}
+
+// accountItems are keyed by account, kind and term.
+type accountItems map[[3]string]*AccountItem
+
+// divert adds the entries of accounts to their items, and passes the others to add.
+func (items accountItems) divert(add func(bill.Entry) error, forecast bool) func(bill.Entry) error {
+	return func(e bill.Entry) error {
+		if e.AccountUID == "" {
+			return add(e)
+		}
+		key := [3]string{e.Version.Account, e.Kind, e.TermID}
+		if items[key] == nil {
+			items[key] = &AccountItem{Account: e.Version.Account, Kind: statement.Kind(e.Kind), TermID: e.TermID}
+		}
+		if forecast {
+			return items[key].Forecast.Add(e.Currency, e.Amount)
+		}
+		return items[key].Total.Add(e.Currency, e.Amount)
+	}
+}
+
+func (items accountItems) sorted() (all []AccountItem) {
+	for _, item := range items {
+		all = append(all, *item)
+	}
+	slices.SortFunc(all, func(a, b AccountItem) int {
+		return cmp.Or(cmp.Compare(a.Account, b.Account), cmp.Compare(a.Kind.Step(), b.Kind.Step()), cmp.Compare(a.TermID, b.TermID))
+	})
+	return all
 }
 
 // A GroupedBill lists sums by keys.
@@ -72,8 +121,8 @@ func (o ownSums) clone() ownSums {
 
 // Bill returns the selected entries as a tree. Its errors are those of Entries.
 func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
-	actual, expected := ownSums{}, ownSums{}
-	summary, chargeables, err := s.summarize(ctx, q, actual.add, expected.add)
+	actual, expected, accounts := ownSums{}, ownSums{}, accountItems{}
+	summary, chargeables, err := s.summarize(ctx, q, accounts.divert(actual.add, false), accounts.divert(expected.add, true))
 	if err != nil {
 		return Bill{}, err
 	}
@@ -81,7 +130,7 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	if err != nil {
 		return Bill{}, err
 	}
-	b := Bill{Summary: summary}
+	b := Bill{Summary: summary, Accounts: accounts.sorted()}
 	if !q.Forecast {
 		b.Items, err = bill.Items(tree, actual)
 		return b, err
@@ -149,7 +198,7 @@ func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func
 		return Summary{}, nil, err
 	}
 	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
-		return errors.Join(summary.Add(e, provisional), add(e), expect(finalPart(e, provisional)))
+		return errors.Join(summary.Add(e, provisional), add(e), expecting(expect)(e, provisional))
 	})
 	if err != nil || !q.Forecast {
 		return summary, nil, err
@@ -160,14 +209,9 @@ func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func
 	}
 	for _, c := range chargeables {
 		summary.IdlePending = summary.IdlePending || c.sharesIdle
-		if err := c.project(q.Period, slices.Contains(q.By, bill.ByDay), expect); err != nil {
+		if err := c.project(q.Period, slices.Contains(q.By, bill.ByDay), r.projecting(ctx, expect)); err != nil {
 			return Summary{}, nil, err
 		}
 	}
-	return summary, chargeables, nil
-}
-
-func finalPart(e bill.Entry, provisional bill.Micros) bill.Entry {
-	e.Amount -= provisional
-	return e
+	return summary, chargeables, r.forecastContracts(ctx, expect)
 }

@@ -32,7 +32,7 @@ func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets 
 	}
 	actual, expected := ownSums{}, ownSums{}
 	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
-		return errors.Join(actual.add(e), expected.add(finalPart(e, provisional)))
+		return errors.Join(actual.add(e), expecting(expected.add)(e, provisional))
 	})
 	if err != nil {
 		return nil, err
@@ -43,8 +43,11 @@ func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets 
 	}
 	incomplete := map[string]bool{}
 	for _, c := range chargeables {
-		err := errors.Join(c.project(month, false, expected.add), c.accrue(month, actual.add))
+		err := errors.Join(c.project(month, false, r.projecting(ctx, expected.add)), c.accrue(month, actual.add))
 		incomplete[c.Version.UID] = err != nil // One Subscription must not keep all budgets from being checked.
+	}
+	if err := r.forecastContracts(ctx, expected.add); err != nil {
+		return nil, err
 	}
 	statuses, err := bill.CheckBudgets(covered, budgets, actual, expected)
 	if err != nil {

@@ -20,9 +20,14 @@ import (
 type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
-	FinalOnly    bool
-	By           []bill.Key // The keys to group by.
-	Forecast     bool       // See CheckForecast.
+
+	// Account is the name of a BillingAccount, as for [Snapshot.Account]. What follows from an
+	// account's contract is on its bill and the cluster's, but not on those of namespaces.
+	Account string
+
+	FinalOnly bool
+	By        []bill.Key // The keys to group by.
+	Forecast  bool       // See CheckForecast.
 }
 
 // CheckForecast returns a *bill.InputError if q asks for a forecast that is undefined.
@@ -57,6 +62,12 @@ type entryReader struct {
 	versions map[int64]*bill.Version
 
 	shares map[string]map[forecast.Source]bill.Micros // By uid: the idle shares of the open month.
+
+	contracts    *Contracts
+	withAccounts bool   // The lines of BillingAccounts are included.
+	accountUID   string // The selected account.
+	inAccount    map[accountVersion]*bill.Version
+	estimate     estimate
 }
 
 type entryVisitor = func(e bill.Entry, provisional bill.Micros) error
@@ -74,24 +85,39 @@ func (s *Snapshot) selectEntries(ctx context.Context, q Query) (*entryReader, er
 
 func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (*entryReader, error) {
 	versions, err := s.Versions(ctx, q.By)
-	return &entryReader{snapshot: s, query: q, uids: uids, versions: versions}, err
+	if err != nil {
+		return nil, err
+	}
+	r := &entryReader{snapshot: s, query: q, uids: uids, versions: versions, withAccounts: uids == nil, inAccount: map[accountVersion]*bill.Version{}}
+	if r.contracts, err = s.NewContracts(ctx, nil); err != nil || q.Account == "" {
+		return r, err
+	}
+	return r, r.selectAccount(ctx)
 }
 
 func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
-	if err := r.read(ctx, sqlFile("adjustments"), r.query.Period, r.uids, visit); err != nil {
+	uids := r.uids
+	if r.withAccounts { // The addressee decides.
+		uids = nil
+	}
+	err := r.addressed(ctx, visit, func(visit entryVisitor) error {
+		if err := r.read(ctx, sqlFile("adjustments"), r.query.Period, uids, visit); err != nil {
+			return err
+		}
+		return r.readEstimates(ctx, visit)
+	})
+	if err != nil {
 		return err
 	}
-	if err := r.readEstimates(ctx, visit); err != nil {
-		return err
-	}
-	if slices.Contains(r.query.By, bill.ByDay) {
-		return r.readDays(ctx, visit)
+	if byDay := slices.Contains(r.query.By, bill.ByDay); byDay || r.needsAddressees() {
+		return r.readParts(ctx, byDay, visit)
 	}
 	return r.readCharges(ctx, r.query.Period, visit)
 }
 
-// readDays runs one aggregation per day with charges. A single one would exceed work_mem.
-func (r *entryReader) readDays(ctx context.Context, visit entryVisitor) error {
+// readParts runs one aggregation per month with charges, because accounts change by month, or
+// per day, because a single one would exceed work_mem.
+func (r *entryReader) readParts(ctx context.Context, byDay bool, visit entryVisitor) error {
 	const day = 24 * time.Hour
 	for rest := r.query.Period; ; {
 		next, err := postgres.One[time.Time](ctx, r.snapshot.Tx, postgres.NewQuery("find the next day with charges",
@@ -100,10 +126,16 @@ func (r *entryReader) readDays(ctx context.Context, visit entryVisitor) error {
 		if err != nil || next.IsZero() {
 			return err
 		}
-		if rest.From = next.Truncate(day).Add(day); rest.From.After(rest.To) {
+		if rest.From = bill.MonthOf(next).To; byDay {
+			rest.From = next.Truncate(day).Add(day)
+		}
+		if rest.From.After(rest.To) {
 			rest.From = rest.To
 		}
-		if err := r.readCharges(ctx, bill.Period{From: next, To: rest.From}, visit); err != nil {
+		err = r.addressed(ctx, visit, func(visit entryVisitor) error {
+			return r.readCharges(ctx, bill.Period{From: next, To: rest.From}, visit)
+		})
+		if err != nil {
 			return err
 		}
 	}
@@ -135,11 +167,11 @@ func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids 
 		Provisional bill.Micros
 	}
 	q := postgres.NewQuery("add up the entries of "+p.String(), sql, pgx.NamedArgs{
-		"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids,
+		"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids, "with_accounts": r.withAccounts,
 		"final_only": r.query.FinalOnly, "by_meter": slices.Contains(r.query.By, bill.ByMeter),
 	})
 	return postgres.Each(ctx, r.snapshot.Tx, q, func(e *row) error {
-		if e.Version = r.versions[e.VersionID]; e.Version == nil {
+		if e.Version = r.versions[e.VersionID]; e.Version == nil && e.VersionID != 0 {
 			return fmt.Errorf("version %d is missing from table subscriptions; run \"provider-finops verify\"", e.VersionID)
 		}
 		return visit(e.Entry, e.Provisional)

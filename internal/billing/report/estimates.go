@@ -2,6 +2,7 @@ package report
 
 import (
 	"context"
+	"math/big"
 	"slices"
 	"time"
 
@@ -9,87 +10,259 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// readEstimates visits the lines that closing the period's open months now would add. Like
-// adjustments, they count in the first hour of the month that bills them.
-func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) error {
+// An estimate is the settlement of the open months up to the end of a bill, and of the closed
+// months that the next close settles again.
+type estimate struct {
+	firstOpen time.Time
+	months    []settlement.Month
+	result    settlement.Result
+
+	charges   []ChargeSum       // Of the last month.
+	projected []settlement.Line // What a forecast expects of it beyond the final charges.
+}
+
+// estimatedPeriod returns the part of the bill in which months start.
+func (r *entryReader) estimatedPeriod() bill.Period {
 	p := r.query.Period
 	if first := bill.MonthOf(p.From); first.From.Before(p.From) {
 		p.From = first.To
 	}
-	if r.query.FinalOnly || !p.From.Before(p.To) {
+	if r.query.FinalOnly {
+		p.From = p.To
+	}
+	return p
+}
+
+// readEstimates visits the lines that closing the period's open months now would add. Like
+// adjustments, they count in the first hour of the month that bills them.
+func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) error {
+	if p := r.estimatedPeriod(); !p.From.Before(p.To) {
 		return nil
 	}
 	settler, err := r.snapshot.NewSettler(ctx, r.uids, r.versions)
-	if settler == nil {
+	if err != nil || settler == nil && r.contracts == nil {
 		return err
 	}
-	open, err := settler.openMonths(ctx, p)
-	if err != nil {
+	if err := r.readMonths(ctx, settler); err != nil {
+		return err
+	}
+	if r.estimate.result, err = settlement.Settle(nil, r.estimate.months...); err != nil {
 		return err
 	}
 	r.shares = map[string]map[forecast.Source]bill.Micros{}
-	for _, month := range open {
-		lines, err := settler.estimate(ctx, month)
-		if err != nil {
-			return err
+	return r.visitLines(r.estimate.result.Lines, func(e bill.Entry) error {
+		if e.Kind == "" && e.Concerns == bill.MonthOf(e.Time).String() {
+			if r.shares[e.Version.UID] == nil {
+				r.shares[e.Version.UID] = map[forecast.Source]bill.Micros{}
+			}
+			r.shares[e.Version.UID][forecast.Source{Meter: e.Meter, Currency: e.Currency}] = e.Amount
 		}
-		for _, l := range lines {
-			e := bill.Entry{Version: r.versions[l.VersionID], Meter: string(l.Meter), Time: month.From, Currency: l.Currency, Amount: bill.Micros(l.Amount), Estimated: true}
-			if err := visit(e, 0); err != nil {
-				return err
-			}
-			if l.Period != month.String() {
-				continue
-			}
-			if r.shares[l.UID] == nil {
-				r.shares[l.UID] = map[forecast.Source]bill.Micros{}
-			}
-			r.shares[l.UID][forecast.Source{Meter: e.Meter, Currency: e.Currency}] = e.Amount
+		return visit(e, 0)
+	})
+}
+
+// visitLines visits the selected lines that the period bills.
+func (r *entryReader) visitLines(lines []settlement.Line, visit func(bill.Entry) error) error {
+	p, selected := r.estimatedPeriod(), setOf(r.uids)
+	for _, l := range lines {
+		e := l.Entry(r.versions[l.VersionID])
+		if e.Estimated = true; e.Time.Before(r.estimate.firstOpen) {
+			e.Time = r.estimate.firstOpen
+		}
+		if e.Time.Before(p.From) || !r.withAccounts && (l.AccountUID != "" || !selected[l.UID]) {
+			continue
+		}
+		if err := visit(e); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// firstOpen returns the start of the month after the last close, or the zero time.
-func (t *Settler) firstOpen() time.Time {
-	if len(t.closes) == 0 {
-		return time.Time{}
+// readMonths sets the inputs of the estimate. settler is nil if no idle cost is shared.
+func (r *entryReader) readMonths(ctx context.Context, settler *Settler) error {
+	all, err := r.snapshot.closes(ctx)
+	if err != nil {
+		return err
 	}
-	return bill.MonthOf(t.closes[len(t.closes)-1].Period).To
+	open, err := r.monthsToEstimate(ctx, all)
+	r.estimate.firstOpen = all.firstOpen()
+	for i := 0; err == nil && i < len(open); i++ {
+		var months []settlement.Month
+		if months, err = settler.withChanged(ctx, open[i]); err == nil && r.contracts != nil {
+			months, err = r.attachContracts(ctx, months, open[i])
+		}
+		r.estimate.months = append(r.estimate.months, months...)
+	}
+	return err
 }
 
-// openMonths returns the open months that start in p and may have anything to settle.
-func (t *Settler) openMonths(ctx context.Context, p bill.Period) ([]bill.Period, error) {
-	const sql = "SELECT DISTINCT date_trunc('month', hour) FROM idle_hours WHERE cluster_id = @cluster_id AND hour >= @from AND hour < @to"
-	starts, err := postgres.All[time.Time](ctx, t.snapshot.Tx, t.snapshot.Query("the months with idle cost", sql,
-		pgx.NamedArgs{"from": p.From, "to": bill.MonthOf(p.To.Add(-time.Second)).To}))
-	first := t.firstOpen()
-	if !first.Before(p.From) && first.Before(p.To) && !slices.ContainsFunc(starts, first.Equal) {
-		starts = append(starts, first)
+// withChanged returns an open month, preceded by the closed ones that its close settles again.
+// A nil Settler returns none.
+func (t *Settler) withChanged(ctx context.Context, month bill.Period) (months []settlement.Month, err error) {
+	if t == nil {
+		return nil, nil
 	}
-	var open []bill.Period
-	for _, start := range starts {
-		if !start.Before(first) {
-			open = append(open, bill.MonthOf(start))
+	if month.From.Equal(t.closes.firstOpen()) {
+		if months, _, err = t.Changed(ctx); err != nil {
+			return nil, err
 		}
 	}
-	return open, err
+	m, err := t.Current(ctx, month)
+	return append(months, m), err
 }
 
-// estimate returns the lines that closing an open month would add to its recorded entries.
-func (t *Settler) estimate(ctx context.Context, month bill.Period) ([]settlement.Line, error) {
-	m, err := t.Current(ctx, month)
-	var earlier []settlement.Month
-	if err == nil && month.From.Equal(t.firstOpen()) {
-		earlier, _, err = t.Changed(ctx)
-	}
+func (r *entryReader) attachContracts(ctx context.Context, months []settlement.Month, month bill.Period) ([]settlement.Month, error) {
+	uids := r.contracts.Neighbors(r.uids)
+	charges, err := r.contracts.Charges(r.snapshot).Month(ctx, month, uids)
 	if err != nil {
 		return nil, err
 	}
-	settled, err := settlement.Settle(nil, append(earlier, m)...)
-	return settled.Lines, err
+	r.estimate.charges = charges
+	months, _, err = r.contracts.Attach(ctx, months, MonthQuery{Period: month, Charges: charges, UIDs: uids})
+	return months, err
+}
+
+// monthsToEstimate returns the open months of the bill that may have anything to settle, and
+// the earlier ones that may draw on the same credits.
+func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.Period, error) {
+	p, first := r.estimatedPeriod(), all.firstOpen()
+	if !p.From.Before(p.To) || !first.Before(p.To) {
+		return nil, nil
+	}
+	p.To = bill.MonthOf(p.To.Add(-time.Second)).To
+	span := p
+	hasCredits := func(a contract.Account) bool {
+		return len(a.Credits) > 0 && (a.DeletedAt.IsZero() || a.DeletedAt.After(first))
+	}
+	if first.After(p.From) || r.withAccounts && r.contracts != nil && slices.ContainsFunc(r.contracts.accounts, hasCredits) {
+		span.From = first
+	}
+	months, err := r.snapshot.chargedMonths(ctx, span)
+	if len(all) > 0 && !first.Before(span.From) {
+		months = append(months, bill.MonthOf(first))
+	}
+	if p.IsMonth() { // A minimum needs no charges.
+		months = append(months, p)
+	}
+	slices.SortFunc(months, func(a, b bill.Period) int { return a.From.Compare(b.From) })
+	return slices.CompactFunc(months, func(a, b bill.Period) bool { return a.From.Equal(b.From) }), err
+}
+
+// chargedMonths returns the months from the first to the last charge in p.
+func (s *Snapshot) chargedMonths(ctx context.Context, p bill.Period) (months []bill.Period, err error) {
+	span, err := postgres.One[bill.Period](ctx, s.Tx, s.Query("the months with charges", sqlFile("charged_span"), pgx.NamedArgs{"from": p.From, "to": p.To}))
+	for month := bill.MonthOf(span.From); !span.From.IsZero() && !month.From.After(span.To); month = bill.MonthOf(month.To) {
+		months = append(months, month)
+	}
+	return months, err
+}
+
+// expecting returns the visitor for the entries of a bill that a forecast keeps: the final
+// parts, without the estimates of contracts, which forecastContracts replaces.
+func expecting(expect func(bill.Entry) error) entryVisitor {
+	return func(e bill.Entry, provisional bill.Micros) error {
+		if e.Amount -= provisional; e.Estimated && e.Kind != "" {
+			return nil
+		}
+		return expect(e)
+	}
+}
+
+// projecting returns the visitor for the projected entries of a forecast. It keeps them for
+// forecastContracts.
+func (r *entryReader) projecting(ctx context.Context, expect func(bill.Entry) error) func(bill.Entry) error {
+	if r.contracts == nil {
+		return expect
+	}
+	return func(e bill.Entry) error {
+		r.estimate.projected = append(r.estimate.projected, settlement.Line{
+			Kind: statement.Charge, UID: e.Version.UID, Period: r.query.Period.String(), Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
+		})
+		if selected, err := r.address(ctx, &e); !selected {
+			return err
+		}
+		return expect(e)
+	}
+}
+
+// forecastContracts visits what contracts add if the month ends as projected.
+func (r *entryReader) forecastContracts(ctx context.Context, expect func(bill.Entry) error) error {
+	if r.contracts == nil || len(r.estimate.months) == 0 {
+		return nil
+	}
+	months := make([]settlement.Month, len(r.estimate.months))
+	for i, m := range r.estimate.months {
+		period := m.Period.String()
+		more := slices.DeleteFunc(slices.Clone(r.estimate.result.Lines), func(l settlement.Line) bool { return l.Kind != statement.Idle || l.Period != period })
+		if i == len(months)-1 {
+			more = append(more, r.projectedLines()...)
+		}
+		months[i].Contract = r.contracts.Propose(m.Contract, nil, more)
+	}
+	settled, err := settlement.Settle(nil, months...)
+	if err != nil {
+		return err
+	}
+	return r.visitLines(settled.Lines, func(e bill.Entry) error {
+		if selected, err := r.address(ctx, &e); !selected {
+			return err
+		}
+		return expect(e)
+	})
+}
+
+// projectedLines replaces the provisional charges of the projected Subscriptions with the
+// projection. Its quantities follow from the month's average price so far.
+func (r *entryReader) projectedLines() []settlement.Line {
+	type source struct {
+		uid      string
+		meter    meter.Name
+		currency string
+	}
+	var lines []settlement.Line
+	sums, selected, newest := map[source]settlement.Line{}, setOf(r.uids), map[string]int64{}
+	for i := range r.estimate.charges {
+		l := r.estimate.charges[i].Line("")
+		key := source{l.UID, l.Meter, l.Currency}
+		sums[key] = settlement.Line{Amount: sums[key].Amount + l.Amount, Quantity: sums[key].Quantity.Add(l.Quantity)}
+		if !r.estimate.charges[i].Final && (selected == nil || selected[l.UID]) {
+			l.Amount, l.Quantity = -l.Amount, decimal.Decimal{}.Sub(l.Quantity)
+			lines = append(lines, l)
+		}
+	}
+	for id, v := range r.versions {
+		newest[v.UID] = max(newest[v.UID], id)
+	}
+	for _, l := range r.estimate.projected {
+		if sum := sums[source{l.UID, l.Meter, l.Currency}]; sum.Amount > 0 && sum.Quantity.Sign() > 0 {
+			quantity := new(big.Rat).Mul(sum.Quantity.Rat(), big.NewRat(int64(l.Amount), int64(sum.Amount)))
+			l.Quantity = decimal.FromBig(charge.DecimalQuantity(quantity), -charge.QuantityDigits)
+		}
+		l.VersionID = newest[l.UID]
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+// setOf returns nil for nil.
+func setOf(uids []string) map[string]bool {
+	if uids == nil {
+		return nil
+	}
+	set := make(map[string]bool, len(uids))
+	for _, uid := range uids {
+		set[uid] = true
+	}
+	return set
 }

@@ -65,7 +65,7 @@ func (s *Snapshot) allReratings(ctx context.Context, month bill.Period) ([]Rerat
 type reversals map[string]string
 
 func (s *Snapshot) reversals(ctx context.Context) (reversals, error) {
-	const sql = "SELECT DISTINCT reverses, id FROM adjustments WHERE cluster_id = @cluster_id AND reverses IS NOT NULL AND kind IN ('rerate', 'idle')"
+	const sql = "SELECT DISTINCT reverses, id FROM adjustments WHERE cluster_id = @cluster_id AND reverses IS NOT NULL AND kind IN ('rerate', 'idle', 'terms')"
 	all := reversals{}
 	return all, postgres.Each(ctx, s.Tx, s.Query("the reversals", sql, nil), func(r *struct{ Reverses, ID string }) error {
 		all[r.Reverses] = r.ID

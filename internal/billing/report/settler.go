@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -27,12 +26,7 @@ type Settler struct {
 
 	sharing map[int64]bool // By the id of each Offering version that may share: whether it does.
 	books   charge.PriceBooks
-	closes  []closedMonth // Oldest first.
-}
-
-type closedMonth struct {
-	Period        time.Time
-	FormatVersion int
+	closes  closes
 }
 
 // NewSettler returns nil if none of the Subscriptions in uids can share idle cost, so that
@@ -50,7 +44,7 @@ func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[i
 		t.sharing[o.ID], names[o.Name] = o.Shares, true
 		return nil
 	})
-	selected := t.selected()
+	selected := setOf(t.uids)
 	if err != nil || !slices.ContainsFunc(slices.Collect(maps.Values(versions)), func(v *bill.Version) bool {
 		return names[v.Offering] && (selected == nil || selected[v.UID])
 	}) {
@@ -59,8 +53,7 @@ func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[i
 	if t.books, err = postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID); err != nil {
 		return nil, err
 	}
-	t.closes, err = postgres.All[closedMonth](ctx, s.Tx, s.Query("the closed months",
-		"SELECT period, format_version FROM billing_periods WHERE cluster_id = @cluster_id ORDER BY period", nil))
+	t.closes, err = s.closes(ctx)
 	return t, err
 }
 
@@ -68,25 +61,6 @@ func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[i
 func (s *Snapshot) SharesIdle(ctx context.Context) (bool, error) {
 	return postgres.One[bool](ctx, s.Tx, s.Query("the Offerings that share idle cost",
 		"SELECT EXISTS ("+sqlFile("sharing_offerings")+")", pgx.NamedArgs{"proposed": nil}))
-}
-
-func (t *Settler) selected() map[string]bool {
-	if t.uids == nil {
-		return nil
-	}
-	set := make(map[string]bool, len(t.uids))
-	for _, uid := range t.uids {
-		set[uid] = true
-	}
-	return set
-}
-
-// format returns the statement format of the close that covers a month, or 0 if it is open.
-func (t *Settler) format(month bill.Period) int {
-	if i := slices.IndexFunc(t.closes, func(c closedMonth) bool { return !c.Period.Before(month.From) }); i >= 0 {
-		return t.closes[i].FormatVersion
-	}
-	return 0
 }
 
 func (t *Settler) idleMonth(month bill.Period) postgres.IdleMonth {
@@ -101,7 +75,7 @@ func (t *Settler) Charged(ctx context.Context, month bill.Period) (settlement.Mo
 
 func (t *Settler) newMonth(ctx context.Context, record settlement.Record) settlement.Month {
 	return settlement.Month{
-		Record: record, Selected: t.selected(), Changes: map[string][]settlement.Change{},
+		Record: record, Selected: setOf(t.uids), Changes: map[string][]settlement.Change{},
 		Charges: func(visit func(*settlement.Charge) error) error {
 			var c settlement.Charge
 			return t.idleMonth(record.Period).Charges(ctx, slices.Collect(maps.Keys(t.sharing)), t.uids, func(stored *postgres.IdleCharge) error {
@@ -141,7 +115,7 @@ func (t *Settler) Changes(quantities []postgres.ReratedQuantity) []settlement.Ch
 // Current returns a month as it stands. It returns a *bill.RefusalError if the month is
 // closed and retention has dropped any of its charges.
 func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Month, error) {
-	format := t.format(month)
+	format := t.closes.covering(month).FormatVersion
 	if format != 0 {
 		if err := t.snapshot.RequireBilled(ctx, month); err != nil {
 			return settlement.Month{}, err
@@ -169,7 +143,7 @@ func (t *Settler) Recorded(ctx context.Context, record settlement.Record, closed
 		err = t.addHistory(ctx, &m, func(id string) bool { return slices.Contains(record.Reratings, id) }, &closed.To)
 	}
 	if err == nil {
-		m.Through, err = t.Cutoffs(ctx, closed)
+		m.Through, err = t.snapshot.Cutoffs(ctx, closed)
 	}
 	return m, err
 }
@@ -201,55 +175,17 @@ func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect 
 	return err
 }
 
-// Cutoffs returns the last hour of each Subscription that the closes through a month billed.
-func (t *Settler) Cutoffs(ctx context.Context, month bill.Period) (map[string]time.Time, error) {
-	const sql = "SELECT subscription_uid::text AS uid, max(last_hour) AS last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period <= @period GROUP BY 1"
-	last := map[string]time.Time{}
-	return last, postgres.Each(ctx, t.snapshot.Tx, t.snapshot.Query("the cut-offs", sql, pgx.NamedArgs{"period": month.From}), func(c *postgres.Cutoff) error {
-		last[c.UID] = c.LastHour
-		return nil
-	})
-}
-
 // Changed returns the closed months that the next close settles again, oldest first: those
 // with late charges, late idle cost or a re-rating since the last close. It cannot settle
 // those in dropped, whose charges retention has deleted.
 func (t *Settler) Changed(ctx context.Context) (months []settlement.Month, dropped []bill.Period, err error) {
-	if len(t.closes) == 0 {
-		return nil, nil, nil
-	}
-	// Any Subscription's late charges change the shares of the others.
-	cluster := Snapshot{Tx: t.snapshot.Tx, ClusterID: t.snapshot.ClusterID}
-	last := bill.MonthOf(t.closes[len(t.closes)-1].Period)
-	starts, err := postgres.All[time.Time](ctx, cluster.Tx, cluster.Query("the changed months", sqlFile("changed_months"), pgx.NamedArgs{"last": last.From}))
-	if err != nil {
-		return nil, nil, err
-	}
-	late, err := cluster.LateHours(ctx, last.To)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, hours := range late {
-		for month := bill.MonthOf(hours.FirstHour); !month.From.After(hours.LastHour); month = bill.MonthOf(month.To) {
-			starts = append(starts, month.From)
-		}
-	}
-	slices.SortFunc(starts, time.Time.Compare)
-	for _, start := range slices.CompactFunc(starts, time.Time.Equal) {
-		m, err := t.Current(ctx, bill.MonthOf(start))
-		if _, refused := errors.AsType[*bill.RefusalError](err); refused {
-			dropped = append(dropped, bill.MonthOf(start))
-			continue
-		} else if err != nil {
+	changed, dropped, err := t.snapshot.changedMonths(ctx, t.closes, false)
+	for _, month := range changed {
+		m, err := t.Current(ctx, month)
+		if err != nil {
 			return nil, nil, err
 		}
 		months = append(months, m)
 	}
-	return months, dropped, nil
-}
-
-// LateHours returns, for each Subscription in scope, the hours before a time in which it
-// has charges that are on no statement yet.
-func (s *Snapshot) LateHours(ctx context.Context, before time.Time) ([]postgres.Cutoff, error) {
-	return postgres.All[postgres.Cutoff](ctx, s.Tx, s.Query("the cut-offs", sqlFile("late_hours"), pgx.NamedArgs{"before": before}))
+	return months, dropped, err
 }

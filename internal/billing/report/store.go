@@ -106,6 +106,13 @@ func (s *Store) Check(ctx context.Context, schema string) error {
 	return postgres.RequireCluster(ctx, s.Pool, s.ClusterID)
 }
 
+// Cluster returns a Snapshot of the same transaction that is not limited to a scope.
+func (s *Snapshot) Cluster() *Snapshot {
+	cluster := *s
+	cluster.Scope, cluster.owned = Scope{}, nil
+	return &cluster
+}
+
 // Args returns the parameters @cluster_id, @namespaces and @owned, a list of Subscription
 // uids. A query must filter by both lists. Each is NULL if the scope does not limit it.
 func (s *Snapshot) Args() pgx.NamedArgs {

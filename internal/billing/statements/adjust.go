@@ -70,7 +70,7 @@ func (q AdjustRequest) repeats(ctx context.Context, snap *report.Snapshot, store
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
-		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Meter) == q.Meter, err
+		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter, err
 }
 
 func (q AdjustRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {

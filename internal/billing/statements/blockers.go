@@ -38,7 +38,7 @@ func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []
 	}
 	for _, start := range earlierOpen {
 		month := bill.MonthOf(start).String()
-		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges or adjustments. Close it first, with --period %s, or reverse the adjustments if they precede the activation.", month)
+		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges, adjustments or a minimum. Close it first, with --period %s, or reverse the adjustments if they precede the activation.", month)
 	}
 	err := snap.RequireRetained(ctx, d.Month)
 	if dropped, ok := errors.AsType[*bill.RefusalError](err); ok {
@@ -51,6 +51,7 @@ func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []
 	if err := d.checkCompleteness(ctx, snap, unbilled); err != nil {
 		return err
 	}
+	d.checkAccounts()
 	d.checkCurrencies()
 	return nil
 }
@@ -72,7 +73,7 @@ func (d *draft) checkCurrencies() {
 	currencies := map[statement.Account][]string{}
 	for _, s := range d.statements {
 		if s.Currency == bill.UnknownCurrency {
-			d.blockf(ReasonCurrencyUnknown, s.Namespace,
+			d.blockf(ReasonCurrencyUnknown, s.Addressee(),
 				"Fees of %s were charged while no PriceBook was active. Name their currency, such as --assume-currency EUR.", s.Exact.Decimal())
 			continue
 		}
@@ -80,8 +81,12 @@ func (d *draft) checkCurrencies() {
 	}
 	for _, s := range d.statements {
 		if all := currencies[s.Account]; len(all) > 1 && s.Currency == all[0] {
-			d.blockf(ReasonMixedCurrencies, s.Namespace,
-				"The namespace gets a statement in each of %s. Check its fees: they follow the active PriceBook's currency without conversion.", strings.Join(all, ", "))
+			kind, check := "namespace", "fees"
+			if s.AccountUID != "" {
+				kind, check = "account", "minimum and its fees"
+			}
+			d.blockf(ReasonMixedCurrencies, s.Addressee(),
+				"The %s gets a statement in each of %s. Check its %s: they follow the active PriceBook's currency without conversion.", kind, strings.Join(all, ", "), check)
 		}
 	}
 }

@@ -69,6 +69,9 @@ type BookingResult struct {
 
 	// IdleChange is what a re-rating of an open month adds to the idle shares of its close.
 	IdleChange bill.Sums `json:"idleChange,omitempty"`
+
+	// ContractChange is the same for monthly terms, discounts, shortfalls and prepaid credits.
+	ContractChange bill.Sums `json:"contractChange,omitempty"`
 }
 
 // An operation is one way to book adjustments.
@@ -137,7 +140,7 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 	if err := snap.RequireRetained(ctx, month); err != nil {
 		return err
 	}
-	versions, err := snap.Versions(ctx, nil)
+	versions, err := snap.Cluster().Versions(ctx, nil)
 	if err != nil {
 		return err
 	}
@@ -148,15 +151,20 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 	for i := range rows {
 		a := &rows[i]
 		a.ID, a.Reason, a.BillingPeriod, a.VersionID = b.ID, b.Reason, month.String(), newest[a.UID]
-		if a.VersionID == 0 {
+		source := a.Source()
+		if a.Meter, a.Class = statement.Optional(source.Meter()), source.Class(); a.UID == "" {
+			continue
+		}
+		// A contract can change the amounts of other Subscriptions than the selected ones.
+		if a.VersionID == 0 || !a.Kind.Contractual() && !snap.Scope.Contains(versions[a.VersionID].Namespace) {
 			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, report.ErrNotFound)
 		}
 		a.Namespace, a.Name = versions[a.VersionID].Namespace, versions[a.VersionID].Name
 	}
 	slices.SortFunc(rows, func(x, y statement.Adjustment) int {
-		return cmp.Or(cmp.Compare(y.Kind, x.Kind), // Idle shares come last.
+		return cmp.Or(cmp.Compare(x.Kind.Step(), y.Kind.Step()),
 			cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name), cmp.Compare(x.UID, y.UID),
-			cmp.Compare(x.Meter, y.Meter), cmp.Compare(x.Currency, y.Currency))
+			cmp.Compare(x.Source(), y.Source()), cmp.Compare(x.Currency, y.Currency), cmp.Compare(x.AccountName, y.AccountName), cmp.Compare(x.TermID, y.TermID))
 	})
 	return nil
 }

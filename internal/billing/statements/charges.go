@@ -2,65 +2,24 @@ package statements
 
 import (
 	"context"
-	"slices"
-	"time"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
-// A chargeSum adds up charge rows of one month that agree in the first five fields.
-type chargeSum struct {
-	UID       string
-	VersionID int64
-	Meter     meter.Name
-	Currency  string // Empty if unknown.
-	Final     bool
-
-	Amount      money.Micros
-	First, Last time.Time
-	Rows        int
-}
+type chargeSum = report.ChargeSum
 
 func isFinal(c chargeSum) bool       { return c.Final }
 func isProvisional(c chargeSum) bool { return !c.Final }
 
-// sumMonth returns a month's charges, both final and provisional (still changeable).
-func sumMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
-	sums, err := query[chargeSum](ctx, snap, "the charges", sqlFile("sum_month"), pgx.NamedArgs{"from": month.From, "to": month.To})
-	if err != nil {
-		return nil, err
-	}
-	// Usage has no currency only if PriceBooks of several currencies priced it.
-	mixed := func(c chargeSum) bool { return c.Currency == "" && c.Meter != meter.Subscription }
-	split, err := sumHours(ctx, snap, spansOf(sums, mixed), true)
-	return append(slices.DeleteFunc(sums, mixed), split...), err
-}
-
-// sumHours returns the charges in one range of hours per Subscription, split by currency.
-// onlySplit selects only those with several currencies. Per row it is much slower than
-// sumMonth.
-func sumHours(ctx context.Context, snap *report.Snapshot, within spans, onlySplit bool) ([]chargeSum, error) {
-	if len(within) == 0 {
-		return nil, nil
-	}
-	h := within.columns()
-	args := pgx.NamedArgs{"uids": h.UIDs, "first": h.First, "last": h.Last, "only_split": onlySplit}
-	return query[chargeSum](ctx, snap, "the charges", sqlFile("sum_hours"), args)
-}
-
 // sumLate returns the charges of earlier months that are on no invoice yet.
-func sumLate(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]chargeSum, error) {
-	late, err := lateSpans(ctx, snap, month)
+func sumLate(ctx context.Context, r report.ChargeReader, month bill.Period) ([]chargeSum, error) {
+	late, err := r.Snapshot.LateHours(ctx, month.From)
 	if err != nil {
 		return nil, err
 	}
-	return sumHours(ctx, snap, late, false)
+	return r.Hours(ctx, late)
 }
 
 func lateSpans(ctx context.Context, snap *report.Snapshot, month bill.Period) (spans, error) {
@@ -75,14 +34,14 @@ func lateSpans(ctx context.Context, snap *report.Snapshot, month bill.Period) (s
 // billable returns the final charges that precede their Subscription's first provisional
 // hour. The next invoice starts after the last hour billed, so billing a later hour would
 // skip the provisional one permanently.
-func billable(ctx context.Context, snap *report.Snapshot, sums []chargeSum) ([]chargeSum, error) {
+func billable(ctx context.Context, r report.ChargeReader, sums []chargeSum) ([]chargeSum, error) {
 	final, shortened := spansOf(sums, isFinal), spans{}
 	for uid, provisional := range spansOf(sums, isProvisional) {
 		if f, ok := final[uid]; ok && !f.last.Before(provisional.first) {
 			shortened[uid] = span{first: f.first, last: provisional.first.Add(-hour.Length)}
 		}
 	}
-	result, err := sumHours(ctx, snap, shortened, false)
+	result, err := r.Hours(ctx, shortened.list())
 	for _, c := range sums {
 		if _, replaced := shortened[c.UID]; c.Final && !replaced {
 			result = append(result, c)

@@ -3,6 +3,7 @@ package statements
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -21,6 +22,7 @@ type draft struct {
 	statements         []statement.Statement
 	cutoffs            spans
 	idle               idleSharing
+	contracted         contracted
 	blockers, warnings []bill.Blocker
 }
 
@@ -31,12 +33,18 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 	if err != nil {
 		return nil, err
 	}
-	charges, err := sumMonth(ctx, snap, q.Month)
+	if d.directory, err = readDirectory(ctx, snap); err != nil {
+		return nil, err
+	}
+	earlier = append(earlier, d.contracts.MinimumMonths(q.Month.From)...)
+	slices.SortFunc(earlier, time.Time.Compare)
+	earlier = slices.CompactFunc(earlier, time.Time.Equal)
+	charges, err := d.contracts.Charges(snap).Month(ctx, q.Month, nil)
 	if err != nil {
 		return nil, err
 	}
 	if len(earlier) == 0 { // Otherwise late charges belong to an earlier close.
-		late, err := sumLate(ctx, snap, q.Month)
+		late, err := sumLate(ctx, d.contracts.Charges(snap), q.Month)
 		if err != nil {
 			return nil, err
 		}
@@ -48,9 +56,9 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 	return d, d.check(ctx, snap, earlier, charges)
 }
 
-// build sets the statements, cut-offs and idle shares from the unbilled charges.
+// build sets the statements, cut-offs, idle shares and contract lines from the unbilled charges.
 func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []chargeSum) error {
-	charges, err := billable(ctx, snap, unbilled)
+	charges, err := billable(ctx, d.contracts.Charges(snap), unbilled)
 	if err != nil {
 		return err
 	}
@@ -58,12 +66,12 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 	if err != nil {
 		return err
 	}
-	if d.directory, err = readDirectory(ctx, snap); err != nil {
-		return err
-	}
 	d.cutoffs = spansOf(charges, isFinal)
 	months, err := d.monthsToSettle(ctx, snap)
 	if err != nil {
+		return err
+	}
+	if months, err = d.attachContracts(ctx, snap, months, charges); err != nil {
 		return err
 	}
 	settled, err := settlement.Settle(recordedLines(charges, adjustments, d.AssumeCurrency), months...)
@@ -71,9 +79,18 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 		return err
 	}
 	d.noteIdle(months, settled)
-	d.statements, err = statement.Build(d.entries(settled.Lines))
+	d.noteContracts(settled)
+	entries, err := d.entries(ctx, settled.Lines, d.Month)
+	if err != nil {
+		return err
+	}
+	d.statements, err = statement.Build(entries)
 	for i := range d.statements {
-		d.statements[i].Period, d.statements[i].Issuer = d.Month.String(), d.Issuer
+		s := &d.statements[i]
+		s.Period, s.Issuer = d.Month.String(), d.Issuer
+		if account := d.contracts.Account(s.AccountUID); account != nil {
+			s.BillTo = account.BillTo
+		}
 	}
 	return err
 }
@@ -83,7 +100,7 @@ func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int
 	c := postgres.Closing{
 		Month: d.Month.From, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
 		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,
-		IdleAwaited: d.idle.awaited, Settlements: d.idle.records,
+		IdleAwaited: d.idle.awaited, Settlements: d.idle.records, Contracts: d.contracted.records,
 	}
 	for i := range d.statements {
 		s := &d.statements[i]
@@ -98,6 +115,11 @@ func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int
 	}
 	if err := postgres.AddClosing(ctx, snap.Tx, snap.ClusterID, c); err != nil {
 		return err
+	}
+	if len(d.contracted.rows) > 0 {
+		if err := postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, d.contracted.rows, c.ClosedAt); err != nil {
+			return err
+		}
 	}
 	return d.idle.store(ctx, snap, d.Month, c.ClosedAt)
 }

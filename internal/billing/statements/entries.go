@@ -9,11 +9,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// A directory looks up the Subscription and the namespace to which a charge or an
+// A directory looks up the Subscription and the account to which a charge or an
 // adjustment is billed.
 type directory struct {
 	versions      map[int64]*bill.Version
 	namespaceUIDs map[string]statement.Optional // By Subscription uid.
+	contracts     *report.Contracts
 }
 
 func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error) {
@@ -22,6 +23,9 @@ func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error
 		return directory{}, err
 	}
 	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}}
+	if d.contracts, err = snap.NewContracts(ctx, nil); err != nil {
+		return directory{}, err
+	}
 	bound, err := query[struct{ UID, AccountUID string }](ctx, snap, "the accounts", sqlFile("accounts"), nil)
 	for _, b := range bound {
 		d.namespaceUIDs[b.UID] = statement.Optional(b.AccountUID)
@@ -29,18 +33,33 @@ func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error
 	return d, err
 }
 
-// entries addresses the lines of a settlement to their accounts.
-func (d directory) entries(lines []settlement.Line) []statement.Entry {
+// entries addresses the lines that are billed in a month to their accounts.
+func (d directory) entries(ctx context.Context, lines []settlement.Line, billed bill.Period) ([]statement.Entry, error) {
 	all := make([]statement.Entry, len(lines))
 	for i, l := range lines {
+		e := &all[i]
+		e.Period, e.Kind, e.AdjustmentID, e.TermID, e.Currency, e.Amount = l.Period, l.Kind, statement.Optional(l.AdjustmentID), l.TermID, l.Currency, l.Amount
+		account := d.contracts.Account(l.AccountUID)
+		if account == nil && d.contracts != nil {
+			var err error
+			if account, err = d.contracts.Addressee(ctx, l.UID, bill.MonthNamed(l.Period), billed); err != nil {
+				return nil, err
+			}
+		}
+		if account != nil {
+			e.AccountName, e.AccountUID = account.Name, account.UID
+		}
+		if l.Kind.PerAccount() {
+			continue
+		}
 		v := d.versions[l.VersionID]
-		all[i] = statement.Entry{
-			Account: statement.Account{Namespace: v.Namespace, NamespaceUID: d.namespaceUIDs[v.UID]},
-			LineKey: statement.LineKey{
-				Name: v.Name, UID: v.UID, Period: l.Period, Kind: l.Kind, Meter: statement.Optional(l.Meter), AdjustmentID: statement.Optional(l.AdjustmentID),
-			},
-			Currency: l.Currency, Offering: v.Offering, VersionID: l.VersionID, Amount: l.Amount,
+		e.Name, e.UID, e.Offering, e.VersionID = v.Name, v.UID, v.Offering, l.VersionID
+		e.Meter, e.Class = statement.Optional(l.Meter.Meter()), l.Meter.Class()
+		if account != nil {
+			e.LineNamespace = v.Namespace
+		} else {
+			e.Namespace, e.NamespaceUID = v.Namespace, d.namespaceUIDs[v.UID]
 		}
 	}
-	return all
+	return all, nil
 }

@@ -72,10 +72,7 @@ func (d *draft) monthsToSettle(ctx context.Context, snap *report.Snapshot) ([]se
 	if err != nil {
 		return nil, err
 	}
-	through, err := settler.Cutoffs(ctx, d.Month)
-	for uid, billed := range d.cutoffs {
-		through[uid] = billed.last
-	}
+	through, err := d.through(ctx, snap)
 	months = append(months, current)
 	for i := range months {
 		months[i].Through = through
@@ -83,9 +80,21 @@ func (d *draft) monthsToSettle(ctx context.Context, snap *report.Snapshot) ([]se
 	return months, err
 }
 
+// through returns the last hour of each Subscription that this close or an earlier one bills.
+func (d *draft) through(ctx context.Context, snap *report.Snapshot) (map[string]time.Time, error) {
+	through, err := snap.Cutoffs(ctx, d.Month)
+	for uid, billed := range d.cutoffs {
+		through[uid] = billed.last
+	}
+	return through, err
+}
+
 // noteIdle sets d.idle from a settlement, and gives its new lines their adjustment id.
 func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 	for i, totals := range settled.Idle {
+		if months[i].Charges == nil {
+			continue
+		}
 		if totals.Period == d.Month {
 			if d.idle.totals = totals; !totals.Shared() {
 				continue
@@ -104,7 +113,7 @@ func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 		}
 	}
 	for i := range settled.Lines {
-		if l := &settled.Lines[i]; l.Unbooked() {
+		if l := &settled.Lines[i]; l.Unbooked() && l.Kind == statement.Idle {
 			l.AdjustmentID = idle.ID(d.Month)
 			a := adjustmentOf(*l)
 			a.BillingPeriod, a.Reason = d.Month.String(), "Share of idle "+string(l.Meter)+" capacity"

@@ -1,10 +1,7 @@
 package statements
 
 import (
-	"cmp"
-
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -14,19 +11,13 @@ import (
 // without a currency get assumedCurrency, or bill.UnknownCurrency.
 func recordedLines(charges []chargeSum, adjustments []statement.Adjustment, assumedCurrency string) []settlement.Line {
 	lines := make([]settlement.Line, 0, len(charges)+len(adjustments))
-	for _, c := range charges {
-		if c.Currency == bill.UnknownCurrency { // A PriceBook or Offering can name this code.
-			c.Currency = ""
-		}
-		lines = append(lines, settlement.Line{
-			Kind: statement.Charge, UID: c.UID, VersionID: c.VersionID, Period: bill.MonthOf(c.First).String(), Meter: c.Meter,
-			Currency: cmp.Or(c.Currency, assumedCurrency, bill.UnknownCurrency), Amount: c.Amount,
-		})
+	for i := range charges {
+		lines = append(lines, charges[i].Line(assumedCurrency))
 	}
 	for _, a := range adjustments {
 		lines = append(lines, settlement.Line{
-			Kind: a.Kind, UID: a.UID, VersionID: a.VersionID, Period: a.Period, Meter: meter.Name(a.Meter), AdjustmentID: a.ID,
-			Currency: a.Currency, Amount: money.Micros(a.Amount),
+			Kind: a.Kind, UID: a.UID, VersionID: a.VersionID, Period: a.Period, Meter: a.Source(), AdjustmentID: a.ID,
+			Currency: a.Currency, Amount: money.Micros(a.Amount), Quantity: a.Quantity, AccountUID: a.AccountUID, TermID: a.TermID,
 		})
 	}
 	return lines
@@ -35,7 +26,7 @@ func recordedLines(charges []chargeSum, adjustments []statement.Adjustment, assu
 // adjustmentOf returns the row that books a line, without its billing period and reason.
 func adjustmentOf(l settlement.Line) statement.Adjustment {
 	return statement.Adjustment{
-		ID: l.AdjustmentID, Kind: l.Kind, UID: l.UID, VersionID: l.VersionID, Meter: statement.Optional(l.Meter), Period: l.Period,
-		Currency: l.Currency, Amount: bill.Micros(l.Amount),
+		ID: l.AdjustmentID, Kind: l.Kind, UID: l.UID, VersionID: l.VersionID, Meter: statement.Optional(l.Meter.Meter()), Class: l.Meter.Class(), Period: l.Period,
+		Currency: l.Currency, Amount: bill.Micros(l.Amount), Quantity: l.Quantity, AccountUID: l.AccountUID, TermID: l.TermID,
 	}
 }

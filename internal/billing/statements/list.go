@@ -18,12 +18,21 @@ import (
 type Filter struct {
 	Number string
 	Month  bill.Period
+
+	Account string // The name of a BillingAccount; see [report.Snapshot.Account].
 }
 
 // List returns the stored statements in scope, by number. It returns
-// report.ErrNotFound if f.Number matches none.
+// report.ErrNotFound if f.Number or f.Account matches none.
 func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Statement, error) {
 	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.From.IsZero(), "period": f.Month.From}
+	if f.Account != "" {
+		account, err := snap.Account(ctx, f.Account)
+		if err != nil {
+			return nil, err
+		}
+		args["account_uid"] = account.UID
+	}
 	all, err := query[statement.Statement](ctx, snap, "the statements", sqlFile("statements"), args)
 	if err != nil {
 		return nil, err

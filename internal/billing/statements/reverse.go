@@ -10,6 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -54,7 +55,13 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]s
 		if a.ID != q.Reverses {
 			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "Adjustment " + a.ID + " has already reversed it."})
 		}
-		rows[i] = statement.Adjustment{Kind: a.Kind, UID: a.UID, Meter: a.Meter, Period: a.Period, Currency: a.Currency, Amount: -a.Amount, Reverses: statement.Optional(a.ID)}
+		a.Amount, a.Quantity, a.Reverses, a.CreatedAt, a.DatabaseRole = -a.Amount, decimal.Decimal{}.Sub(a.Quantity), statement.Optional(a.ID), nil, ""
+		rows[i] = a
+	}
+	// The credit may have been spent since.
+	if kept := slices.DeleteFunc(rows, func(a statement.Adjustment) bool { return a.Kind == statement.Prepaid }); len(kept) < len(rows) {
+		rows = kept
+		q.warn("the next close settles the prepaid credits of the month again")
 	}
 	if month, isIdle := idle.MonthOf(q.Reverses); isIdle {
 		if rows, err = q.waiveIdle(ctx, snap, month); err != nil {

@@ -65,3 +65,11 @@ func (s spans) columns() Hours {
 	}
 	return h
 }
+
+func (s spans) list() []postgres.Cutoff {
+	all := make([]postgres.Cutoff, 0, len(s))
+	for _, uid := range slices.Sorted(maps.Keys(s)) {
+		all = append(all, postgres.Cutoff{UID: uid, FirstHour: s[uid].first, LastHour: s[uid].last})
+	}
+	return all
+}

@@ -3,6 +3,7 @@ package statements
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -18,7 +19,7 @@ import (
 type lineID struct {
 	statement.LineKey
 
-	namespace, currency string
+	addressee, accountUID, currency string
 }
 
 // checkLines reports each invoice line whose unrounded amount differs from the stored
@@ -46,13 +47,18 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 	billed, excess := map[lineID]money.Micros{}, map[lineID]money.Micros{}
 	for _, s := range stored {
 		for _, l := range s.Lines {
-			id := lineID{l.LineKey, s.Namespace, s.Currency}
+			id := lineID{l.LineKey, s.Addressee(), s.AccountUID, s.Currency}
 			billed[id] += money.Micros(l.Exact)
 			excess[id] = billed[id]
 		}
 	}
-	for _, e := range d.entries(recordedLines(charges, adjustments, c.AssumedCurrency)) {
-		excess[lineID{e.LineKey, e.Namespace, e.Currency}] -= e.Amount
+	d.contracts.AsOf(c.month)
+	entries, err := d.entries(ctx, recordedLines(charges, adjustments, c.AssumedCurrency), c.month)
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		excess[lineID{e.LineKey, e.Addressee(), e.AccountUID, e.Currency}] -= e.Amount
 	}
 	first := len(c.result.Differences)
 	for id, difference := range excess {
@@ -60,12 +66,12 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 			continue
 		}
 		c.reportf("%s/%s (%s), %s %s of %s in %s: billed %d micros, recorded %d",
-			id.namespace, id.Name, id.UID, id.Kind, cmp.Or(id.AdjustmentID, id.Meter), id.Period, id.currency, billed[id], billed[id]-difference)
+			cmp.Or(id.LineNamespace, id.addressee), id.Name, id.UID, id.Kind, cmp.Or(string(id.AdjustmentID), string(id.Source())), id.Period, id.currency, billed[id], billed[id]-difference)
 	}
 	if c.FormatVersion == statement.MonthlyIdleFormat {
 		err = c.checkMonthlyIdle(ctx, snap, cutoffs, adjustments, dropped)
 	} else {
-		err = c.checkSettlements(ctx, snap, d, adjustments)
+		err = errors.Join(c.checkSettlements(ctx, snap, d, adjustments), c.checkContracts(ctx, snap, d, adjustments))
 	}
 	slices.Sort(c.result.Differences[first:])
 	return err
@@ -82,7 +88,7 @@ func (c closeCheck) readCharges(ctx context.Context, snap *report.Snapshot, bill
 	if err != nil {
 		return nil, nil, err
 	}
-	if charges, err = sumHours(ctx, snap, covered, false); err != nil {
+	if charges, err = (report.ChargeReader{Snapshot: snap}).Hours(ctx, covered.list()); err != nil {
 		return nil, nil, err
 	}
 	retained, hasRows := spansOf(charges, isFinal), map[[2]string]bool{}

@@ -183,10 +183,20 @@ func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
 		}
 		if len(s.Estimated) > 0 {
-			fmt.Fprintf(w, "\n%s of the total is an estimate of idle shares. They are booked when the month is closed.\n", formatSums(s.Estimated))
+			fmt.Fprintf(w, "\n%s of the total is an estimate of %s. They are booked when the month is closed.\n", formatSums(s.Estimated), estimated(s))
 		}
 		if s.Total[bill.UnknownCurrency] != 0 {
 			fmt.Fprintln(w, "\nXXX marks fees that were charged without a currency. Set one with close --assume-currency.")
 		}
 	}
+}
+
+func estimated(s report.Summary) string {
+	switch {
+	case !s.ContractsPending:
+		return "idle shares"
+	case s.IdlePending:
+		return "idle shares and contract terms"
+	}
+	return "contract terms"
 }

@@ -5,6 +5,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"path"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // addBookingFlags adds the flags that adjust and rerate share.
@@ -60,11 +64,16 @@ func runBooking[Q interface{ Validate() error }](
 		value: booked,
 		table: func(w io.Writer) { writeAdjustments(w, booked) },
 		csv: func(w *csvWriter) {
-			w.row("id", "kind", "uid", "namespace", "name", "meter", "period", "billingPeriod", "currency", "amount",
-				"reason", "reverses", "createdAt", "databaseRole")
+			extended := slices.ContainsFunc(booked.Adjustments, func(a statement.Adjustment) bool { return a.Class != "" || a.AccountName != "" })
+			w.row(extend([]any{
+				"id", "kind", "uid", "namespace", "name", "meter", "period", "billingPeriod", "currency", "amount",
+				"reason", "reverses", "createdAt", "databaseRole",
+			}, extended, "class", "account", "termId")...)
 			for _, a := range booked.Adjustments {
-				w.row(a.ID, a.Kind, a.UID, a.Namespace, a.Name, a.Meter, a.Period, a.BillingPeriod, a.Currency, a.Amount,
-					a.Reason, a.Reverses, optionalTime(a.CreatedAt), a.DatabaseRole)
+				w.row(extend([]any{
+					a.ID, a.Kind, a.UID, a.Namespace, a.Name, a.Meter, a.Period, a.BillingPeriod, a.Currency, a.Amount,
+					a.Reason, a.Reverses, optionalTime(a.CreatedAt), a.DatabaseRole,
+				}, extended, a.Class, a.AccountName, a.TermID)...)
 			}
 		},
 	})
@@ -77,11 +86,14 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 	}
 	t := newTable("SUBSCRIPTION", "KIND", "METER", "PERIOD", "BILLED IN", "AMOUNT")
 	for _, a := range booked.Adjustments {
-		t.row(a.Namespace+"/"+a.Name, a.Kind, cmp.Or(a.Meter, "-"), a.Period, a.BillingPeriod, number(a.Amount.Decimal()+" "+a.Currency))
+		t.row(cmp.Or(path.Join(a.Namespace, a.Name), "account "+a.AccountName), strings.TrimSpace(string(a.Kind)+" "+a.TermID), cmp.Or(a.Source(), "-"), a.Period, a.BillingPeriod, number(a.Amount.Decimal()+" "+a.Currency))
 	}
 	t.write(w)
 	if len(booked.IdleChange) > 0 {
 		fmt.Fprintf(w, "\nThe month's idle shares change by %s. They are booked when it is closed.\n", formatSums(booked.IdleChange))
+	}
+	if len(booked.ContractChange) > 0 {
+		fmt.Fprintf(w, "\nMonthly terms and contracts change by %s. They are booked when the month is closed.\n", formatSums(booked.ContractChange))
 	}
 	switch first := booked.Adjustments[0]; {
 	case booked.Created:

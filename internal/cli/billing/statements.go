@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"path"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -17,7 +19,7 @@ import (
 )
 
 // newStatementsCommand returns "kubectl finops statements". A statement is the invoice
-// of one namespace, in one currency, for a closed month.
+// of one account or namespace, in one currency, for a closed month.
 func newStatementsCommand(o *options) *cobra.Command {
 	var period string
 	cmd := &cobra.Command{
@@ -74,9 +76,17 @@ func writeStatementList(w io.Writer, all []statement.Statement) {
 		fmt.Fprintln(w, "No statements.")
 		return
 	}
-	t := newTable("NUMBER", "PERIOD", "NAMESPACE", "LINES", "TOTAL")
+	addressee := "NAMESPACE"
+	if slices.ContainsFunc(all, func(s statement.Statement) bool { return s.AccountName != "" }) {
+		addressee = "BILLED TO"
+	}
+	t := newTable("NUMBER", "PERIOD", addressee, "LINES", "TOTAL")
 	for _, s := range all {
-		t.row(cmp.Or(s.Number, "-"), s.Period, s.Namespace, len(s.Lines), number(s.Total+" "+s.Currency))
+		to := s.Namespace
+		if s.AccountName != "" {
+			to = "account " + s.AccountName
+		}
+		t.row(cmp.Or(s.Number, "-"), s.Period, to, len(s.Lines), number(s.Total+" "+s.Currency))
 	}
 	t.write(w)
 }
@@ -84,9 +94,19 @@ func writeStatementList(w io.Writer, all []statement.Statement) {
 func writeStatement(w io.Writer, s statement.Statement) {
 	header := newTable("Statement:", string(s.Number))
 	header.row("Issuer:", s.Issuer)
-	header.row("Namespace:", s.Namespace)
-	if s.NamespaceUID != "" {
-		header.row("Namespace UID:", s.NamespaceUID)
+	to := cmp.Or(s.BillTo, &statement.BillTo{})
+	for _, field := range [][2]string{
+		{"Namespace:", s.Namespace},
+		{"Namespace UID:", string(s.NamespaceUID)},
+		{"Account:", s.AccountName},
+		{"Billed to:", to.Name},
+		{"Address:", strings.Join(to.Address, ", ")},
+		{"Reference:", to.Reference},
+		{"Cost center:", to.CostCenter},
+	} {
+		if field[1] != "" {
+			header.row(field[0], field[1])
+		}
 	}
 	header.row("Period:", s.Period)
 	header.row("Closed:", s.ClosedAt.Format(time.RFC3339))
@@ -96,22 +116,41 @@ func writeStatement(w io.Writer, s statement.Statement) {
 	t := newTable("LINE", "SUBSCRIPTION", "OFFERING", "PERIOD", "KIND", "METER", s.Currency)
 	for _, l := range s.Lines {
 		kind := strings.TrimSpace(fmt.Sprint(l.Kind, " ", l.AdjustmentID))
-		t.row(l.Position, l.Name, l.Offering, l.Period, kind, cmp.Or(l.Meter, "-"), number(l.Amount))
+		if l.Kind.Contractual() {
+			kind = strings.TrimSpace(fmt.Sprint(l.Kind, " ", l.TermID))
+		}
+		t.row(l.Position, cmp.Or(path.Join(l.LineNamespace, l.Name), "-"), cmp.Or(l.Offering, "-"), l.Period, kind, cmp.Or(l.Source(), "-"), number(l.Amount))
 	}
 	t.row("", "TOTAL", "", "", "", "", number(s.Total))
 	t.write(w)
 }
 
-// writeStatementRecords writes one CSV record for each line item of each statement.
+// writeStatementRecords writes one CSV record for each line item of each statement. It adds
+// the columns of accounts and classes if any statement has them.
 func writeStatementRecords(w *csvWriter, all []statement.Statement) {
-	w.row("number", "billingPeriod", "closedAt", "issuer", "namespace", "namespaceUid", "currency",
-		"line", "name", "uid", "period", "kind", "meter", "adjustmentId", "offering", "exact", "amount")
+	extended := slices.ContainsFunc(all, func(s statement.Statement) bool {
+		return s.AccountName != "" || slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Class != "" })
+	})
+	w.row(extend([]any{
+		"number", "billingPeriod", "closedAt", "issuer", "namespace", "namespaceUid", "currency",
+		"line", "name", "uid", "period", "kind", "meter", "adjustmentId", "offering", "exact", "amount",
+	}, extended, "class", "account", "termId")...)
 	for _, s := range all {
 		for _, l := range s.Lines {
-			w.row(s.Number, s.Period, optionalTime(s.ClosedAt), s.Issuer, s.Namespace, s.NamespaceUID, s.Currency,
-				l.Position, l.Name, l.UID, l.Period, l.Kind, l.Meter, l.AdjustmentID, l.Offering, l.Exact, number(l.Amount))
+			w.row(extend([]any{
+				s.Number, s.Period, optionalTime(s.ClosedAt), s.Issuer, cmp.Or(s.Namespace, l.LineNamespace), s.NamespaceUID, s.Currency,
+				l.Position, l.Name, l.UID, l.Period, l.Kind, l.Meter, l.AdjustmentID, l.Offering, l.Exact, number(l.Amount),
+			}, extended, l.Class, s.AccountName, l.TermID)...)
 		}
 	}
+}
+
+// extend appends optional cells, so that the output is unchanged for those who do not use them.
+func extend(cells []any, extended bool, optional ...any) []any {
+	if extended {
+		return append(cells, optional...)
+	}
+	return cells
 }
 
 func optionalTime(t *time.Time) string {

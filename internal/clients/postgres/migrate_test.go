@@ -278,8 +278,8 @@ func TestSeparateSchemaAvoidsConflicts(t *testing.T) {
 		t.Errorf("rows in public, rows in finops, relations in public: -want, +got:\n%s", diff)
 	}
 	created, err := postgres.EnsureMonths(t.Context(), pool, aprilNoon, aprilNoon)
-	if err != nil || created != 2 {
-		t.Errorf("EnsureMonths() = %d, %v, want 2", created, err)
+	if err != nil || created != 3 {
+		t.Errorf("EnsureMonths() = %d, %v, want 3", created, err)
 	}
 }
 

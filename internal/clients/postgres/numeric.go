@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // A numericScanner receives a NUMERIC as an exact fraction.
@@ -15,6 +16,17 @@ type numericScanner func(*big.Rat)
 
 func (s numericScanner) ScanNumeric(n pgtype.Numeric) error {
 	s(quotient(n, 1))
+	return nil
+}
+
+// A decimalScanner receives a NUMERIC. NULL is zero.
+type decimalScanner struct{ into *decimal.Decimal }
+
+func (s decimalScanner) ScanNumeric(n pgtype.Numeric) error {
+	*s.into = decimal.Decimal{}
+	if n.Int != nil {
+		*s.into = decimal.FromBig(new(big.Int).Mul(n.Int, pow10(max(0, n.Exp))), min(0, n.Exp))
+	}
 	return nil
 }
 

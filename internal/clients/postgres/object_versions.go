@@ -20,8 +20,8 @@ const (
 	SubscriptionSets VersionTable = "subscription_sets"
 )
 
-func (t VersionTable) query(verb, file string, args pgx.StrictNamedArgs) Query {
-	return NewQuery(fmt.Sprintf("%s %s", verb, t), strings.ReplaceAll(sqlFile(file), "version_table", string(t)), args)
+func (t VersionTable) query(verb, sql string, args pgx.StrictNamedArgs) Query {
+	return NewQuery(fmt.Sprintf("%s %s", verb, t), strings.ReplaceAll(sql, "version_table", string(t)), args)
 }
 
 // A ClusterObject is a cluster-scoped object as it is stored.
@@ -45,7 +45,7 @@ type ObjectVersion struct {
 // the newest. With onlyNewer it also keeps one of a higher generation, for callers whose
 // copy of the object can be older than the controller's.
 func (t VersionTable) Store(ctx context.Context, db DB, clusterID string, at time.Time, o ClusterObject, onlyNewer bool) (int64, error) {
-	return One[int64](ctx, db, t.query("store a version in", "store_object", pgx.StrictNamedArgs{
+	return One[int64](ctx, db, t.query("store a version in", sqlFile("store_object"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "uid": o.UID, "name": o.Name, "generation": o.Generation, "created_at": o.CreatedAt, "spec": o.Spec,
 		"valid_from": at, "only_newer": onlyNewer,
 	}))
@@ -53,10 +53,10 @@ func (t VersionTable) Store(ctx context.Context, db DB, clusterID string, at tim
 
 // MarkDeleted records that an object is gone. An earlier time is kept.
 func (t VersionTable) MarkDeleted(ctx context.Context, db DB, clusterID string, at time.Time, uid string) error {
-	return exec(ctx, db, t.query("record a deletion in", "mark_object_deleted", pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "deleted_at": at}))
+	return exec(ctx, db, t.query("record a deletion in", sqlFile("mark_object_deleted"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "deleted_at": at}))
 }
 
 // Latest returns the newest version of each object, including deleted ones, oldest first.
 func (t VersionTable) Latest(ctx context.Context, db DB, clusterID string) ([]ObjectVersion, error) {
-	return All[ObjectVersion](ctx, db, t.query("read", "latest_objects", pgx.StrictNamedArgs{"cluster_id": clusterID}))
+	return All[ObjectVersion](ctx, db, t.query("read", sqlFile("latest_objects"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }

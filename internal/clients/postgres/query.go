@@ -13,6 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // A Query is a statement and its arguments. Errors start with "cannot " and its Purpose,
@@ -47,7 +49,7 @@ func exec(ctx context.Context, db DB, q Query) error {
 // If T is a struct other than time.Time, every column is scanned into the exported field
 // of the same name, ignoring case and underscores. The column "a.b" selects the field B of
 // the field A. Other types take a single column. NULL becomes zero in a time.Time, a
-// *big.Rat and a *big.Int.
+// *big.Rat, a *big.Int and a decimal.Decimal.
 func Each[T any](ctx context.Context, db DB, q Query, visit func(*T) error) error {
 	var row, zero T
 	return scanRows(ctx, db, q, func(c pgconn.FieldDescription) any { return target(&row, c) }, func() error {
@@ -147,6 +149,8 @@ func target(row any, c pgconn.FieldDescription) any {
 		}
 	case **big.Rat:
 		return numericScanner(func(n *big.Rat) { *p = n })
+	case *decimal.Decimal:
+		return decimalScanner{p}
 	case **big.Int:
 		return numericScanner(func(n *big.Rat) { *p = n.Num() })
 	}

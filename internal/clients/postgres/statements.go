@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -50,6 +51,7 @@ type Closing struct {
 	IdleHoursMissing *int                // Nil if no Subscription shares idle cost in Month.
 	IdleAwaited      []time.Time         // The hours of all settled months that lacked idle cost.
 	Settlements      []settlement.Record // Of the months whose idle cost it divided.
+	Contracts        []contract.Record   // Of the months whose contracts it applied.
 
 	Cutoffs    []Cutoff
 	Statements []statement.Statement
@@ -67,11 +69,12 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	for _, s := range c.Statements {
 		headers = append(headers, []any{
 			clusterID, s.Serial, string(s.Number), c.Month, s.Namespace, binaryUID(s.NamespaceUID), s.Currency, int64(s.Exact), int64(s.Rounded), s.Digits,
+			nullable(s.AccountName), binaryUID(s.AccountUID), s.BillTo,
 		})
 		for _, l := range s.Lines {
 			lines = append(lines, []any{
-				clusterID, s.Serial, l.Position, bill.MonthNamed(l.Period).From, binaryUID(l.UID), l.VersionID, l.Name, l.Offering,
-				string(l.Kind), nullable(l.Meter), nullable(l.AdjustmentID), int64(l.Exact), int64(l.Rounded),
+				clusterID, s.Serial, l.Position, bill.MonthNamed(l.Period).From, binaryUID(l.UID), optionalID(l.VersionID), l.Name, l.Offering,
+				string(l.Kind), nullable(l.Source()), nullable(l.AdjustmentID), int64(l.Exact), int64(l.Rounded), nullable(l.LineNamespace), nullable(l.TermID),
 			})
 		}
 	}
@@ -80,7 +83,7 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	}
 	period := []any{
 		clusterID, c.Month, c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
-		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing, c.IdleAwaited, c.Settlements,
+		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing, c.IdleAwaited, c.Settlements, c.Contracts,
 	}
 
 	for _, t := range []struct {
@@ -88,11 +91,11 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 		rows           [][]any
 	}{
 		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version " +
-			"idle_hours_missing idle_awaited settlements", [][]any{period}},
+			"idle_hours_missing idle_awaited settlements contracts", [][]any{period}},
 		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
-		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits", headers},
+		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits account account_uid bill_to", headers},
 		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +
-			"kind meter adjustment_id exact_micros amount_micros", lines},
+			"kind meter adjustment_id exact_micros amount_micros namespace term_id", lines},
 	} {
 		if err := insert(ctx, tx, t.table, t.columns, t.rows...); err != nil {
 			return err
@@ -104,12 +107,16 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 // AddAdjustments stores the rows of one id.
 func AddAdjustments(ctx context.Context, tx pgx.Tx, clusterID string, rows []statement.Adjustment, now time.Time) error {
 	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
-		"currency amount_micros reason reverses created_at"
+		"currency amount_micros reason reverses created_at account account_uid term_id quantity"
 	values := make([][]any, len(rows))
 	for i, a := range rows {
 		values[i] = []any{
-			clusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), a.VersionID, nullable(a.Meter), bill.MonthNamed(a.Period).From,
+			clusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), optionalID(a.VersionID), nullable(a.Source()), bill.MonthNamed(a.Period).From,
 			bill.MonthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
+			nullable(a.AccountName), binaryUID(a.AccountUID), nullable(a.TermID), nil,
+		}
+		if a.Quantity.Sign() != 0 {
+			values[i][len(values[i])-1] = truncatedNumeric(a.Quantity.Rat())
 		}
 	}
 	return insert(ctx, tx, "adjustments", columns, values...)
@@ -131,9 +138,15 @@ func nullable[T ~string](text T) any {
 	return string(text)
 }
 
+// optionalID maps zero to NULL.
+func optionalID(id int64) pgtype.Int8 { return pgtype.Int8{Int64: id, Valid: id != 0} }
+
 // binaryUID converts a uid that was read from the database, or "" for NULL. COPY
 // encodes it several times faster than a string.
 func binaryUID[T ~string](text T) pgtype.UUID {
+	if text == "" {
+		return pgtype.UUID{}
+	}
 	id, err := uuid.Parse(string(text))
 	return pgtype.UUID{Bytes: id, Valid: err == nil}
 }

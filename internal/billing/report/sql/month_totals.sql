@@ -3,7 +3,7 @@
 WITH adjusted AS (
     SELECT subscription_uid AS uid, currency, amount_micros AS amount
       FROM adjustments
-     WHERE cluster_id = @cluster_id AND billing_period = @from
+     WHERE cluster_id = @cluster_id AND billing_period = @from AND account_uid IS NULL
 ), charged AS (
     SELECT subscription_uid AS uid, nullif(currency, 'XXX') AS currency, sum(amount_micros) AS amount
       FROM subscription_charges

@@ -1,10 +1,11 @@
 SELECT s.serial, s.number, to_char(s.period, 'YYYY-MM') AS period, p.closed_at, p.issuer, s.namespace,
        coalesce(s.namespace_uid::text, '') AS namespace_uid, s.currency, s.exact_micros AS exact, s.total_micros AS rounded,
-       s.minor_digits AS digits
+       s.minor_digits AS digits, coalesce(s.account, '') AS account_name, coalesce(s.account_uid::text, '') AS account_uid, s.bill_to
   FROM statements AS s
   JOIN billing_periods AS p USING (cluster_id, period)
  WHERE s.cluster_id = @cluster_id
-   AND (@namespaces::text[] IS NULL OR s.namespace = ANY (@namespaces))
+   AND (@namespaces::text[] IS NULL OR s.account IS NULL AND s.namespace = ANY (@namespaces))
+   AND (@account_uid::uuid IS NULL OR s.account_uid = @account_uid)
    -- The lines decide: a statement's own namespace uid is absent or outdated after an upgrade or a restore.
    AND (@owned::uuid[] IS NULL
         OR NOT EXISTS (SELECT FROM statement_lines AS l

@@ -16,6 +16,7 @@ const (
 	ByCluster        Key = "cluster"
 	ByNamespace      Key = "namespace"
 	ByTenant         Key = "tenant"
+	ByAccount        Key = "account"
 	ByOffering       Key = "offering"
 	ByMeter          Key = "meter"
 	ByDay            Key = "day"
@@ -23,7 +24,7 @@ const (
 	ByNamespaceLabel Key = "namespace-label:"
 )
 
-var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|offering|meter|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
 
 // ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
 // unknown or repeated key.
@@ -32,7 +33,7 @@ func ParseKeys(text string) ([]Key, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		key := Key(strings.TrimSpace(name))
 		if !validKey.MatchString(string(key)) {
-			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, offering, meter, day, label:NAME or namespace-label:NAME, "+
+			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, day, label:NAME or namespace-label:NAME, "+
 				"such as tenant,label:cost-center", name)
 		}
 		if slices.Contains(keys, key) {
@@ -61,6 +62,10 @@ type Version struct {
 	Cluster, Tenant         string
 	Offering                string // NAMESPACE/NAME.
 	Labels, NamespaceLabels map[string]string
+
+	// These name the BillingAccount, if it is needed. The Version of a shortfall or a prepaid
+	// credit has only them and Cluster.
+	Account, AccountUID string
 }
 
 // An Entry is a charge, an adjustment, or a sum of those that agree in every key.
@@ -73,6 +78,12 @@ type Entry struct {
 
 	// Estimated is true for an amount that is not booked until its month is closed.
 	Estimated bool
+
+	// Kind is set if the entry follows from a contract, AccountUID if that is a
+	// BillingAccount's, and TermID for a discount or a prepaid credit.
+	Kind, AccountUID, TermID string
+
+	Concerns string // The month of an adjustment or an estimate, such as 2027-01.
 }
 
 // Value returns the entry's value for a key, or "" if it has none.
@@ -86,6 +97,8 @@ func (e Entry) Value(key Key) string {
 		return e.Version.Namespace
 	case ByTenant:
 		return e.Version.Tenant
+	case ByAccount:
+		return e.Version.Account
 	case ByOffering:
 		return e.Version.Offering
 	case ByMeter:

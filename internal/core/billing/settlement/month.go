@@ -16,8 +16,11 @@ import (
 type Month struct {
 	Record
 
+	// Contract is nil if the month has neither monthly terms nor accounts.
+	Contract *Contract
+
 	// Charges visits the final charges of the meters that have idle cost, for at least the
-	// selected Subscriptions that may share it.
+	// selected Subscriptions that may share it. It is nil if none can.
 	Charges func(visit func(*Charge) error) error
 
 	// Layers are the re-ratings that Record names, and Changes their quantities by id.
@@ -81,6 +84,9 @@ type sharing struct {
 
 // shareIdle returns the idle shares that are due and not booked.
 func (m *Month) shareIdle() ([]Line, IdleTotals, error) {
+	if m.Charges == nil {
+		return nil, IdleTotals{Period: m.Period}, nil
+	}
 	s := sharing{Month: m, stacks: map[string]rerating.Stack{}}
 	due, totals, err := s.shares(true)
 	booked := slices.DeleteFunc(slices.Clone(m.Booked), func(l Line) bool { return m.Selected != nil && !m.Selected[l.UID] })

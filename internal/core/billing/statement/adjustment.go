@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // An Adjustment is a signed amount that is billed in addition to the charges.
@@ -23,4 +25,20 @@ type Adjustment struct {
 	CreatedAt     *time.Time  `json:"createdAt"` // Unset in a preview, like DatabaseRole.
 	DatabaseRole  Optional    `json:"databaseRole"`
 	VersionID     int64       `json:"-"`
+
+	Class  string `json:"class,omitempty"`
+	TermID string `json:"termId,omitempty"` // Of a discount or a prepaid credit.
+
+	// These are set if it follows from a BillingAccount. A shortfall and a prepaid credit
+	// have no Subscription.
+	AccountName string `json:"account,omitempty"`
+	AccountUID  string `json:"accountUid,omitempty"`
+
+	Quantity decimal.Decimal `json:"-"` // What a re-rating adds to the month's quantity.
 }
+
+// Source returns the meter with its class.
+func (a *Adjustment) Source() meter.Name { return meter.Name(a.Meter).WithClass(a.Class) }
+
+// ContractID returns the id under which the close of a month books what contracts add.
+func ContractID(month bill.Period) string { return "contract:" + month.String() }

@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
@@ -33,6 +35,27 @@ const (
 	Idle       Kind = "idle"
 )
 
+// The kinds that follow from a contract: an Offering's monthly terms, and an account's
+// discounts, shortfall to its minimum and prepaid credits.
+const (
+	Terms     Kind = "terms"
+	Discount  Kind = "discount"
+	Shortfall Kind = "shortfall"
+	Prepaid   Kind = "prepaid"
+)
+
+// steps is the order of a settlement. A step sees the lines of those before it.
+var steps = []Kind{Charge, Correction, Rerate, Terms, Idle, Discount, Shortfall, Prepaid, Credit}
+
+// Step returns the kind's position in a settlement.
+func (k Kind) Step() int { return slices.Index(steps, k) }
+
+// Contractual reports whether the kind follows from a contract.
+func (k Kind) Contractual() bool { return k == Terms || k.PerAccount() }
+
+// PerAccount reports whether a statement has the kind for its account as a whole.
+func (k Kind) PerAccount() bool { return k == Discount || k == Shortfall || k == Prepaid }
+
 // Optional is text whose empty value is null in JSON.
 type Optional string
 
@@ -44,11 +67,26 @@ func (o Optional) MarshalJSON() ([]byte, error) {
 	return json.Marshal(string(o))
 }
 
-// An Account is the namespace that a statement is issued to. The uid, if known,
-// distinguishes namespaces that have had the same name.
+// An Account is the addressee of a statement: a BillingAccount or, without one, a namespace.
+// The uids, if known, distinguish those that have had the same name.
 type Account struct {
 	Namespace    string   `json:"namespace"`
 	NamespaceUID Optional `json:"namespaceUid"`
+
+	AccountName string `json:"account,omitempty"`
+	AccountUID  string `json:"accountUid,omitempty"`
+}
+
+// Addressee returns the name of the BillingAccount or of the namespace.
+func (a Account) Addressee() string { return cmp.Or(a.AccountName, a.Namespace) }
+
+// BillTo holds the details of a BillingAccount's customer.
+type BillTo struct {
+	Name       string   `json:"name,omitempty"`
+	Address    []string `json:"address,omitempty"`
+	Reference  string   `json:"reference,omitempty"`
+	CostCenter string   `json:"costCenter,omitempty"`
+	Email      []string `json:"email,omitempty"`
 }
 
 // A Statement is what one account owes in one currency.
@@ -63,6 +101,7 @@ type Statement struct {
 	Exact    bill.Micros `json:"exactMicros"`
 	Total    string      `json:"total"` // Rounded, in currency units.
 	Lines    []Line      `json:"lines"`
+	BillTo   *BillTo     `json:"billTo,omitempty"`
 
 	Serial  int64        `json:"-"`
 	Digits  int          `json:"-"` // Decimals of the minor unit.
@@ -77,7 +116,16 @@ type LineKey struct {
 	Kind         Kind     `json:"kind"`
 	Meter        Optional `json:"meter"`
 	AdjustmentID Optional `json:"adjustmentId"`
+	Class        string   `json:"class,omitempty"`
+	TermID       string   `json:"termId,omitempty"` // Of a discount or a prepaid credit.
+
+	// LineNamespace is the Subscription's namespace on the statement of a BillingAccount. Like
+	// Name and UID, it is empty if the kind is [Kind.PerAccount].
+	LineNamespace string `json:"namespace,omitempty"`
 }
+
+// Source returns the meter with its class.
+func (k LineKey) Source() meter.Name { return meter.Name(k.Meter).WithClass(k.Class) }
 
 // A Line is one adjustment, or the charges of one Subscription, month and meter.
 type Line struct {
@@ -95,7 +143,7 @@ type Line struct {
 // An Entry is an exact amount to bill.
 type Entry struct {
 	Account
-	LineKey
+	LineKey `json:"line"`
 
 	Currency  string
 	Offering  string
@@ -116,7 +164,7 @@ func Build(entries []Entry) ([]Statement, error) {
 	for i, e := range entries {
 		var err error
 		if sum, err = money.Sum(sum, e.Amount); err != nil {
-			return nil, fmt.Errorf("cannot add up the charges of %s/%s: %w", e.Namespace, e.Name, err)
+			return nil, fmt.Errorf("cannot add up the charges of %s/%s: %w", cmp.Or(e.LineNamespace, e.Addressee()), e.Name, err)
 		}
 		if sum == 0 || i+1 < len(entries) && e.sameLine(entries[i+1]) {
 			continue
@@ -141,13 +189,26 @@ func (e Entry) sameLine(other Entry) bool {
 }
 
 func compareEntries(a, b Entry) int {
-	if a.Namespace != b.Namespace { // Decides most comparisons; cmp.Or evaluates all of its arguments.
-		return cmp.Compare(a.Namespace, b.Namespace)
+	// These decide most comparisons; cmp.Or evaluates all of its arguments.
+	if order := cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.AccountName, b.AccountName)); order != 0 {
+		return order
+	}
+	if order := cmp.Or(cmp.Compare(a.NamespaceUID, b.NamespaceUID), strings.Compare(a.AccountUID, b.AccountUID),
+		strings.Compare(a.Currency, b.Currency), cmp.Compare(a.section(), b.section()), strings.Compare(a.LineNamespace, b.LineNamespace),
+		strings.Compare(a.Name, b.Name)); order != 0 {
+		return order
 	}
 	return cmp.Or(
-		cmp.Compare(a.NamespaceUID, b.NamespaceUID), cmp.Compare(a.Currency, b.Currency),
-		cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID), cmp.Compare(a.Period, b.Period), cmp.Compare(a.Kind, b.Kind),
-		cmp.Compare(a.Meter, b.Meter), cmp.Compare(a.AdjustmentID, b.AdjustmentID), cmp.Compare(a.VersionID, b.VersionID))
+		cmp.Compare(a.UID, b.UID), cmp.Compare(a.Period, b.Period), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Meter, b.Meter),
+		cmp.Compare(a.Class, b.Class), cmp.Compare(a.TermID, b.TermID), cmp.Compare(a.AdjustmentID, b.AdjustmentID), cmp.Compare(a.VersionID, b.VersionID))
+}
+
+// section puts the lines of the account as a whole last, in the order of the settlement.
+func (k LineKey) section() int {
+	if k.Kind.PerAccount() {
+		return k.Kind.Step()
+	}
+	return 0
 }
 
 // Recompute derives the totals, line positions and rounded amounts from the lines'
@@ -159,7 +220,7 @@ func (s *Statement) Recompute() error {
 	}
 	rounded, err := Round(exact, s.Digits)
 	if err != nil {
-		return fmt.Errorf("cannot add up the %s statement of namespace %s: %w", s.Currency, s.Namespace, err)
+		return fmt.Errorf("cannot add up the %s statement of %s: %w", s.Currency, s.Addressee(), err)
 	}
 	s.Exact, s.Rounded, s.Total = bill.Micros(rounded.Exact), rounded.Total, Format(rounded.Total, s.Digits)
 	for i, amount := range rounded.Amounts {

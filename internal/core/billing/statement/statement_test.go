@@ -86,7 +86,7 @@ func TestBuildGroupsAndOrders(t *testing.T) {
 	entry := func(account Account, currency, name, period string, version int64, amount money.Micros) Entry {
 		return Entry{Account: account, Currency: currency, LineKey: LineKey{Name: name, Period: period, Kind: Charge}, VersionID: version, Amount: amount}
 	}
-	a, recreated, b := Account{"a", ""}, Account{"a", "uid"}, Account{"b", ""}
+	a, recreated, b := Account{Namespace: "a"}, Account{Namespace: "a", NamespaceUID: "uid"}, Account{Namespace: "b"}
 	built, err := Build([]Entry{
 		entry(b, "EUR", "free", "2027-02", 1, 0),
 		entry(recreated, "EUR", "web", "2027-02", 2, 1),

@@ -1,0 +1,137 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// An AccountSummary holds the figures of a BillingAccount's status.
+type AccountSummary struct {
+	Account contract.Account
+
+	MonthToDate, Forecast bill.Sums // Of the given month. Forecast is nil if it cannot be computed.
+	LastMonth             bill.Sums
+	LastMonthClosed       bool
+	Credits               []CreditBalance
+}
+
+// A CreditBalance divides the amount of a prepaid credit into four parts.
+type CreditBalance struct {
+	ID       string `json:"id"`
+	Currency string `json:"currency"`
+
+	Drawn     bill.Micros `json:"drawnMicros"`     // Booked by closes and re-ratings.
+	Estimated bill.Micros `json:"estimatedMicros"` // What closing the open months now would draw.
+	Expired   bill.Micros `json:"expiredMicros"`
+	Balance   bill.Micros `json:"balanceMicros"`
+}
+
+// AccountSummaries returns the accounts that exist, by uid, as they stand in the current month.
+// The Snapshot must have no scope. Without accounts it runs one statement.
+func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map[string]*AccountSummary, error) {
+	accounts, err := s.Accounts(ctx)
+	all := map[string]*AccountSummary{}
+	for _, a := range accounts {
+		if a.DeletedAt.IsZero() {
+			all[a.UID] = &AccountSummary{Account: a}
+		}
+	}
+	if len(all) == 0 {
+		return all, err
+	}
+	r, err := s.sumAccounts(ctx, month, all, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, true)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.setBalances(ctx, month, all); err != nil {
+		return nil, err
+	}
+	last := bill.MonthOf(month.From.AddDate(0, -1, 0))
+	if !last.From.Before(r.contracts.closes.firstOpen()) {
+		_, err = s.sumAccounts(ctx, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, false)
+		return all, err
+	}
+	for _, a := range all {
+		a.LastMonthClosed = true
+	}
+	type total struct {
+		AccountUID, Currency string
+		Amount               bill.Micros
+	}
+	return all, postgres.Each(ctx, s.Tx, s.Query("the statements", sqlFile("account_statements"), pgx.NamedArgs{"period": last.From}), func(t *total) error {
+		return cmp.Or(all[t.AccountUID], &AccountSummary{}).LastMonth.Add(t.Currency, t.Amount)
+	})
+}
+
+// sumAccounts adds a month's entries to the selected sums of each account.
+func (s *Snapshot) sumAccounts(ctx context.Context, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, forecast bool) (*entryReader, error) {
+	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}}, nil)
+	if err != nil {
+		return nil, err
+	}
+	expected := map[string]bill.Sums{}
+	expect := func(e bill.Entry) error {
+		own := expected[e.Version.AccountUID]
+		err := own.Add(e.Currency, e.Amount)
+		expected[e.Version.AccountUID] = own
+		return err
+	}
+	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
+		if a := all[e.Version.AccountUID]; a != nil {
+			return errors.Join(sums(a).Add(e.Currency, e.Amount), expecting(expect)(e, provisional))
+		}
+		return nil
+	})
+	if err != nil || !forecast {
+		return r, err
+	}
+	chargeables, err := r.chargeables(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// One Subscription whose fee is invalid must not keep all accounts from being summed.
+	failed := slices.DeleteFunc(chargeables, func(c chargeable) bool { return c.project(month, false, r.projecting(ctx, expect)) == nil })
+	err = r.forecastContracts(ctx, expect)
+	for uid, a := range all {
+		a.Forecast = bill.Sums{}
+		err = errors.Join(err, a.Forecast.AddAll(expected[uid]))
+	}
+	for _, c := range failed {
+		account, lookupErr := r.contracts.Addressee(ctx, c.Version.UID, month, month)
+		if err = errors.Join(err, lookupErr); account != nil && all[account.UID] != nil {
+			all[account.UID].Forecast = nil
+		}
+	}
+	return r, err
+}
+
+func (r *entryReader) setBalances(ctx context.Context, month bill.Period, all map[string]*AccountSummary) error {
+	drawn, err := r.contracts.Drawn(ctx)
+	estimated := map[contract.CreditKey]bill.Micros{}
+	for _, l := range r.estimate.result.Lines {
+		if l.Kind == statement.Prepaid {
+			estimated[l.Credit()] -= bill.Micros(l.Amount)
+		}
+	}
+	for uid, a := range all {
+		for _, c := range a.Account.Credits {
+			key := contract.CreditKey{AccountUID: uid, ID: c.ID, Currency: c.Currency}
+			granted, overflow := c.Micros()
+			b := CreditBalance{ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: estimated[key]}
+			if b.Balance = max(0, bill.Micros(granted)-b.Drawn-b.Estimated); c.EndsBefore(month) {
+				b.Expired, b.Balance = b.Balance, 0
+			}
+			a.Credits, err = append(a.Credits, b), errors.Join(err, overflow)
+		}
+	}
+	return err
+}

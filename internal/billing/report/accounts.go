@@ -1,0 +1,227 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+)
+
+// Accounts returns the newest version of each BillingAccount, including deleted ones, in the
+// order in which they were recorded. It ignores the scope.
+func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
+	versions, err := postgres.BillingAccounts.Latest(ctx, s.Tx, s.ClusterID)
+	accounts := make([]contract.Account, len(versions))
+	for i, v := range versions {
+		a := &accounts[i]
+		if err := json.Unmarshal(v.Spec, a); err != nil {
+			return nil, fmt.Errorf("cannot read BillingAccount %s: %w", v.Name, err)
+		}
+		a.UID, a.Name, a.CreatedAt, a.DeletedAt = v.UID, v.Name, v.CreatedAt, v.DeletedAt
+	}
+	// An account whose finalizer was removed by force has no deletion time. It ended no later
+	// than its name was taken again.
+	newest := map[string]*contract.Account{}
+	for i := range accounts {
+		a := &accounts[i]
+		if earlier := newest[a.Name]; earlier != nil && earlier.DeletedAt.IsZero() {
+			earlier.DeletedAt = versions[i].ValidFrom
+		}
+		if a.DeletedAt.IsZero() || newest[a.Name] == nil {
+			newest[a.Name] = a
+		}
+	}
+	return accounts, err
+}
+
+// Account returns the BillingAccount that has a name, or else the last one that had it. It
+// returns ErrNotFound if there is none.
+func (s *Snapshot) Account(ctx context.Context, name string) (contract.Account, error) {
+	all, err := s.Accounts(ctx)
+	all = slices.DeleteFunc(all, func(a contract.Account) bool { return a.Name != name })
+	if i := slices.IndexFunc(all, func(a contract.Account) bool { return a.DeletedAt.IsZero() }); i >= 0 {
+		return all[i], nil
+	}
+	if len(all) == 0 {
+		return contract.Account{}, cmp.Or(err, fmt.Errorf("BillingAccount %q %w", name, ErrNotFound))
+	}
+	return all[len(all)-1], nil
+}
+
+// A party is a Subscription as contracts see it.
+type party struct {
+	namespace             string // With its uid.
+	offering, offeringUID string
+	deactivatedAt         time.Time
+	labels                []labelsFrom // Of its namespace, oldest first.
+}
+
+type labelsFrom struct {
+	from   time.Time
+	labels map[string]string
+}
+
+// readParties reads the Subscriptions in scope, and the latest labels of their namespaces.
+func (c *Contracts) readParties(ctx context.Context) error {
+	type row struct {
+		UID, Namespace, NamespaceUID, Offering, OfferingUID, Labels string
+		ValidFrom, DeactivatedAt                                    time.Time
+	}
+	parsed := map[string]map[string]string{}
+	q := c.snapshot.Query("the Subscriptions", sqlFile("contract_subscriptions"), pgx.NamedArgs{"with_labels": len(c.accounts) > 0})
+	return postgres.Each(ctx, c.snapshot.Tx, q, func(r *row) error {
+		labels, known := parsed[r.Labels]
+		if !known {
+			if err := json.Unmarshal([]byte(r.Labels), &labels); err != nil {
+				return fmt.Errorf("cannot read the labels of namespace %s: %w", r.Namespace, err)
+			}
+			parsed[r.Labels] = labels
+		}
+		p := c.parties[r.UID]
+		if p == nil {
+			p = &party{namespace: r.Namespace + "/" + r.NamespaceUID}
+			c.parties[r.UID] = p
+		}
+		p.offering, p.offeringUID, p.deactivatedAt = r.Offering, cmp.Or(r.OfferingUID, p.offeringUID), r.DeactivatedAt
+		// A collector cannot read namespaces, and a deleted namespace has no labels.
+		if len(labels) > 0 {
+			p.labels, c.latestLabels[p.namespace] = append(p.labels, labelsFrom{r.ValidFrom, labels}), labels
+		}
+		return nil
+	})
+}
+
+// A membership says which account each Subscription belongs to in one month.
+type membership struct {
+	contract.Record
+
+	closed bool
+	index  contract.Index
+	shared map[string][]*contract.Account // By uid: those that several accounts select.
+}
+
+// membership returns the recorded accounts of a closed month, or the current ones.
+func (c *Contracts) membership(ctx context.Context, month bill.Period) (*membership, error) {
+	if m := c.months[month.String()]; m != nil {
+		return m, nil
+	}
+	m := &membership{closed: month.From.Before(c.closes.firstOpen()), shared: map[string][]*contract.Account{}}
+	m.Record = contract.Record{Period: month, Members: map[string]string{}}
+	if m.closed {
+		through := c.closes[len(c.closes)-1].Period
+		q := c.snapshot.Query("the contracts of "+month.String(), sqlFile("contract_records"), pgx.NamedArgs{"from": month.From, "through": through})
+		if err := postgres.Each(ctx, c.snapshot.Tx, q, func(r *struct{ Record *contract.Record }) error {
+			m.Record = *r.Record
+			return nil
+		}); err != nil {
+			return nil, err
+		}
+	} else {
+		for i := range c.accounts {
+			// A deleted account can still have Subscriptions whose closing fee is due.
+			if a := &c.accounts[i]; a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.From) {
+				m.Accounts = append(m.Accounts, a.During(month))
+			}
+		}
+	}
+	m.Period, m.index, c.months[month.String()] = month, contract.NewIndex(m.Accounts), m
+	return m, nil
+}
+
+// departedYears is how long after its deletion an account is considered for a month.
+const departedYears = 3
+
+// accountOf returns the uid of a Subscription's account, or "", and records the answer.
+func (c *Contracts) accountOf(m *membership, uid string) string {
+	account, decided := m.Members[uid]
+	p := c.parties[uid]
+	if decided || p == nil || len(m.Accounts) == 0 {
+		return account
+	}
+	candidate := contract.Candidate{Latest: c.latestLabels[p.namespace], DeactivatedAt: p.deactivatedAt}
+	for _, l := range p.labels {
+		if l.from.Before(m.Period.To) {
+			candidate.InMonth = l.labels
+		}
+	}
+	if found := m.index.Accounts(candidate, m.Period); len(found) > 0 {
+		if account = found[0].UID; len(found) > 1 && !m.closed { // Recorded selectors cannot be corrected.
+			m.shared[uid] = found
+		}
+	}
+	m.Members[uid] = account
+	return account
+}
+
+// Addressee returns the account whose statement for the month billed carries a
+// Subscription's amounts of the month concerned, or nil. A nil Contracts has none.
+func (c *Contracts) Addressee(ctx context.Context, uid string, concerned, billed bill.Period) (*contract.Account, error) {
+	if c == nil || len(c.accounts) == 0 {
+		return nil, nil //nolint:nilnil // Having no account is not an error.
+	}
+	for _, month := range []bill.Period{concerned, billed} {
+		m, err := c.membership(ctx, month)
+		if err != nil {
+			return nil, err
+		}
+		account := m.Members[uid]
+		if month.From.Equal(billed.From) { // No close would record the answer for another month.
+			account = c.accountOf(m, uid)
+		}
+		if account != "" {
+			return c.byUID[account], nil
+		}
+	}
+	return nil, nil //nolint:nilnil // As above.
+}
+
+// Account returns the newest version of the account with a uid, or nil.
+func (c *Contracts) Account(uid string) *contract.Account {
+	if c == nil {
+		return nil
+	}
+	return c.byUID[uid]
+}
+
+// Conflicts returns, by namespace, the names of the accounts that compete for a Subscription
+// whose account was needed so far.
+func (c *Contracts) Conflicts() map[string][]string {
+	conflicts := map[string][]string{}
+	for _, m := range c.months {
+		for uid, accounts := range m.shared {
+			namespace, _, _ := strings.Cut(c.parties[uid].namespace, "/")
+			for _, a := range accounts {
+				conflicts[namespace] = append(conflicts[namespace], a.Name)
+			}
+			conflicts[namespace] = slices.Compact(slices.Sorted(slices.Values(conflicts[namespace])))
+		}
+	}
+	return conflicts
+}
+
+// MinimumMonths returns the starts of the open months before a time for which an account that
+// existed then has a minimum, so that they must be closed even without charges.
+func (c *Contracts) MinimumMonths(before time.Time) (starts []time.Time) {
+	if c == nil {
+		return nil
+	}
+	for i := range c.accounts {
+		a := &c.accounts[i]
+		first := slices.MaxFunc([]time.Time{a.CreatedAt, c.closes.firstOpen()}, time.Time.Compare)
+		for month := bill.MonthOf(first); a.Minimum != nil && month.From.Before(before) && a.ExistedAtEndOf(month); month = bill.MonthOf(month.To) {
+			if a.OwesMinimum(month) && !slices.ContainsFunc(starts, month.From.Equal) {
+				starts = append(starts, month.From)
+			}
+		}
+	}
+	return starts
+}

@@ -1,0 +1,95 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+type accountVersion struct {
+	version *bill.Version
+	account string
+}
+
+// selectAccount limits the reader to the Subscriptions of the query's account.
+func (r *entryReader) selectAccount(ctx context.Context) error {
+	if r.uids != nil {
+		return bill.Invalidf("an account has all of its namespaces: select neither namespaces nor a Subscription with it")
+	}
+	account, err := r.snapshot.Account(ctx, r.query.Account)
+	if err != nil {
+		return err
+	}
+	open, err := r.monthsToEstimate(ctx, r.contracts.closes)
+	if err != nil {
+		return err
+	}
+	changed, _, err := r.snapshot.changedMonths(ctx, r.contracts.closes, true)
+	if err != nil {
+		return err
+	}
+	charged, err := r.snapshot.chargedMonths(ctx, r.query.Period)
+	if err != nil {
+		return err
+	}
+	r.accountUID = account.UID
+	r.uids, err = r.contracts.Members(ctx, account.UID, slices.Concat(open, changed, charged)...)
+	return err
+}
+
+// needsAddressees reports whether the account of every entry is needed.
+func (r *entryReader) needsAddressees() bool {
+	return r.contracts != nil && (r.accountUID != "" || slices.Contains(r.query.By, bill.ByAccount))
+}
+
+// addressed passes the entries that read yields to visit, with their accounts where those are
+// needed. It omits those of other accounts than the selected one.
+func (r *entryReader) addressed(ctx context.Context, visit entryVisitor, read func(entryVisitor) error) error {
+	if r.contracts == nil {
+		return read(visit)
+	}
+	type entry struct {
+		bill.Entry
+
+		provisional bill.Micros
+	}
+	var all []entry // Finding an account can need a query.
+	err := read(func(e bill.Entry, provisional bill.Micros) error {
+		all = append(all, entry{e, provisional})
+		return nil
+	})
+	for i := 0; err == nil && i < len(all); i++ {
+		var selected bool
+		if selected, err = r.address(ctx, &all[i].Entry); selected {
+			err = visit(all[i].Entry, all[i].provisional)
+		}
+	}
+	return err
+}
+
+// address gives the entry a Version with its account, and reports whether it is selected.
+func (r *entryReader) address(ctx context.Context, e *bill.Entry) (selected bool, err error) {
+	account := r.contracts.Account(e.AccountUID)
+	if account == nil && r.needsAddressees() {
+		billed := bill.MonthOf(e.Time)
+		concerned := billed
+		if e.Concerns != "" {
+			concerned = bill.MonthNamed(e.Concerns)
+		}
+		if account, err = r.contracts.Addressee(ctx, e.Version.UID, concerned, billed); err != nil {
+			return false, err
+		}
+	}
+	if account == nil {
+		return r.accountUID == "", nil
+	}
+	key := accountVersion{e.Version, account.UID}
+	if r.inAccount[key] == nil {
+		v := *cmp.Or(e.Version, &bill.Version{Cluster: r.snapshot.ClusterID})
+		v.Account, v.AccountUID, r.inAccount[key] = account.Name, account.UID, &v
+	}
+	e.Version = r.inAccount[key]
+	return r.accountUID == "" || r.accountUID == account.UID, nil
+}

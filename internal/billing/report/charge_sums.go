@@ -1,0 +1,108 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// A ChargeSum adds up charge rows of one month that agree in the first five fields.
+type ChargeSum struct {
+	UID       string
+	VersionID int64
+	Meter     meter.Name
+	Currency  string // Empty if unknown.
+	Final     bool
+
+	Amount      money.Micros
+	Quantity    decimal.Decimal // Zero unless it was requested.
+	First, Last time.Time
+	Rows        int
+}
+
+// Line converts the sum into the input of a settlement. Without a currency it gets
+// assumedCurrency, or bill.UnknownCurrency.
+func (c *ChargeSum) Line(assumedCurrency string) settlement.Line {
+	l := settlement.Line{
+		Kind: statement.Charge, UID: c.UID, VersionID: c.VersionID, Period: bill.MonthOf(c.First).String(), Meter: c.Meter,
+		Currency: c.Currency, Amount: c.Amount, Quantity: c.Quantity,
+	}
+	if l.Currency == "" || l.Currency == bill.UnknownCurrency { // A PriceBook or Offering can name this code.
+		l.Currency = cmp.Or(assumedCurrency, bill.UnknownCurrency)
+	}
+	return l
+}
+
+// A ChargeReader adds up charges regardless of the Snapshot's scope.
+type ChargeReader struct {
+	Snapshot *Snapshot
+
+	// Unweighed are the sources whose quantities are not needed. Nil means all.
+	Unweighed []meter.Name
+}
+
+// Month returns a month's final and provisional charges. Nil uids select all Subscriptions.
+func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
+	sums, err := postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sqlFile("sum_month"),
+		pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids, "unweighed": r.Unweighed}))
+	if err != nil {
+		return nil, err
+	}
+	// Usage has no currency only if PriceBooks of several currencies priced it.
+	mixed := func(c ChargeSum) bool { return c.Currency == "" && c.Meter != meter.Subscription }
+	whole := map[string]postgres.Cutoff{}
+	for _, c := range sums {
+		if mixed(c) {
+			whole[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.From, LastHour: month.To.Add(-time.Hour)}
+		}
+	}
+	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), true)
+	return append(slices.DeleteFunc(sums, mixed), split...), err
+}
+
+// Hours returns the charges in one range of hours per Subscription. Per row it is much
+// slower than Month.
+func (r ChargeReader) Hours(ctx context.Context, within []postgres.Cutoff) ([]ChargeSum, error) {
+	return r.hours(ctx, within, false)
+}
+
+// hours splits the charges that have several currencies. onlySplit selects only those.
+func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, onlySplit bool) ([]ChargeSum, error) {
+	if len(within) == 0 {
+		return nil, nil
+	}
+	uids, first, last := make([]string, len(within)), make([]time.Time, len(within)), make([]time.Time, len(within))
+	for i, h := range within {
+		uids[i], first[i], last[i] = h.UID, h.FirstHour, h.LastHour
+	}
+	return postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sqlFile("sum_hours"),
+		pgx.NamedArgs{"uids": uids, "first": first, "last": last, "only_split": onlySplit, "unweighed": r.Unweighed}))
+}
+
+// Through is like Month, but ends with each Subscription's hour in last.
+func (r ChargeReader) Through(ctx context.Context, month bill.Period, uids []string, last map[string]time.Time) ([]ChargeSum, error) {
+	sums, err := r.Month(ctx, month, uids)
+	if err != nil {
+		return nil, err
+	}
+	shortened := map[string]postgres.Cutoff{}
+	for _, c := range sums {
+		if c.Last.After(last[c.UID]) {
+			shortened[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.From, LastHour: last[c.UID]}
+		}
+	}
+	rest, err := r.Hours(ctx, slices.Collect(maps.Values(shortened)))
+	return append(slices.DeleteFunc(sums, func(c ChargeSum) bool { return shortened[c.UID].UID != "" }), rest...), err
+}

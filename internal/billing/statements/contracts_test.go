@@ -1,0 +1,170 @@
+package statements_test
+
+import (
+	"fmt"
+	"path"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+const unit = 1_000_000
+
+type account = billingtest.Account
+
+// member stores a Subscription of a tenant whose Offering has the given meters.
+func (f fixture) member(namespace, tenant, meters string, rows ...charges) subscription {
+	f.t.Helper()
+	s := f.Subscription(subscription{Namespace: namespace, Name: "app", NamespaceLabels: billingtest.Tenant(tenant), Meters: meters, Offering: "catalogue/" + tenant})
+	f.Charge(s, rows...)
+	return s
+}
+
+func cpu(hour string, cores int64) charges {
+	return charges{Hour: at(hour), Meter: "cpuHour", Quantity: strconv.FormatInt(cores, 10), Micros: 10 * cores * unit}
+}
+
+// closeAndCompare closes a month, and returns each statement's lines and total. The open
+// month's bill must have had the same total, and the statements must verify.
+func (f fixture) closeAndCompare(month string) (all []string) {
+	f.t.Helper()
+	open := f.bill(report.Scope{}, report.Query{Period: period(month)}).Total
+	var exact bill.Sums
+	for _, s := range f.close(closeRequest(month, statements.Waivable...)).Statements {
+		for _, l := range s.Lines {
+			all = append(all, strings.Join(strings.Fields(fmt.Sprint(path.Join(l.LineNamespace, l.Name), " ", l.Period, " ", l.Kind, " ", l.Source(), " ", l.TermID, " ", l.Amount)), " "))
+			if l.Kind != statement.Charge || l.Period == month { // A bill has late charges in their own month.
+				f.must(exact.Add(s.Currency, l.Exact))
+			}
+		}
+		all = append(all, "= "+s.Addressee()+" "+s.Total)
+	}
+	closed := f.bill(report.Scope{}, report.Query{Period: period(month)}).Total
+	f.want([]string{fmt.Sprint(open), fmt.Sprint(closed)}, fmt.Sprint(exact), fmt.Sprint(exact))
+	f.want(f.differences())
+	return all
+}
+
+func (f fixture) bill(scope report.Scope, q report.Query) (b report.Bill) {
+	f.t.Helper()
+	f.must(f.Store.Read(f.t.Context(), scope, func(s *report.Snapshot) (err error) {
+		b, err = s.Bill(f.t.Context(), q)
+		return err
+	}))
+	return b
+}
+
+func (f fixture) total(scope report.Scope, q report.Query) string {
+	f.t.Helper()
+	return f.bill(scope, q).Total["EUR"].Decimal()
+}
+
+func TestContractSteps(t *testing.T) {
+	f := newFixture(t)
+	const meters = `[{"name": "cpuHour", "monthly": {"scope": "Account", "included": "10"}}]`
+	f.Account(account{Name: "acme", Terms: `"billTo": {"name": "Acme GmbH"}, "discounts": [{"id": "contract", "percent": "10", "meters": ["cpuHour"]}],
+		"minimum": {"amount": "150", "currency": "EUR"}, "credits": [{"id": "starter", "amount": "200", "currency": "EUR"}]`})
+	a := f.member("acme-a", "acme", meters, cpu("2027-01-10", 15), charges{Hour: at("2027-01-10"), Meter: "storage/ssd", Micros: 20 * unit})
+	f.member("acme-b", "acme", meters, cpu("2027-01-10", 5))
+	f.member("solo", "solo", meters, cpu("2027-01-10", 15))
+	f.adjust(credit("outage", "acme-a/app", "2027-01", -5*unit))
+
+	january, namespace := report.Query{Period: period("2027-01")}, func(name string) report.Scope { return report.Scope{Namespaces: []string{name}} }
+	totals := func() []string {
+		return []string{f.total(namespace("acme-a"), january), f.total(namespace("solo"), january), f.total(report.Scope{}, report.Query{Period: january.Period, Account: "acme"})}
+	}
+	f.want(totals(), "165.000000", "50.000000", "-5.000000")
+	f.want(f.closeAndCompare("2027-01"),
+		"acme-a/app 2027-01 charge cpuHour 150.00", "acme-a/app 2027-01 charge storage/ssd 20.00", "acme-a/app 2027-01 credit -5.00",
+		"acme-a/app 2027-01 terms cpuHour -75.00", "acme-b/app 2027-01 charge cpuHour 50.00", "acme-b/app 2027-01 terms cpuHour -25.00",
+		"2027-01 discount contract -10.00", "2027-01 shortfall 40.00", "2027-01 prepaid starter -150.00", "= acme -5.00",
+		"app 2027-01 charge cpuHour 150.00", "app 2027-01 terms cpuHour -100.00", "= solo 50.00")
+	f.want(totals(), "165.000000", "50.000000", "-5.000000")
+
+	f.must(f.Store.Read(t.Context(), namespace("acme-a"), func(s *report.Snapshot) error {
+		if list, err := statements.List(t.Context(), s, statements.Filter{}); len(list) > 0 || err != nil {
+			t.Errorf("a namespace sees the statements %v, %v", list, err)
+		}
+		list, err := statements.List(t.Context(), s.Cluster(), statements.Filter{Account: "acme"})
+		f.want([]string{strconv.Itoa(len(list)), list[0].BillTo.Name}, "1", "Acme GmbH")
+		return err
+	}))
+
+	// February has only the minimum, and must still be closed. The credit runs out in it.
+	f.Charge(a, cpu("2027-03-10", 40))
+	f.want([]string{f.total(report.Scope{}, report.Query{Period: period("2027-03")})}, "270.000000")
+	_, err := statements.Close(t.Context(), f.Store, closeRequest("2027-03", statements.Waivable...))
+	f.wantRefusal(err, "EarlierMonthOpen 2027-02")
+	f.want(f.closeAndCompare("2027-02"), "2027-02 shortfall 150.00", "2027-02 prepaid starter -50.00", "= acme 100.00")
+}
+
+func TestClosedMonthKeepsItsTerms(t *testing.T) {
+	f := newFixture(t)
+	acme := f.Account(account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "10"}],
+		"credits": [{"id": "starter", "amount": "100", "currency": "EUR", "until": "2027-02"}]`})
+	s := f.member("acme-a", "acme", `[{"name": "cpuHour", "monthly": {"included": "10"}}]`, cpu("2027-01-10", 8))
+	f.want(f.closeAndCompare("2027-01"), "acme-a/app 2027-01 charge cpuHour 80.00", "acme-a/app 2027-01 terms cpuHour -80.00", "= acme 0.00")
+
+	acme.Terms = strings.Replace(acme.Terms, `"10"`, `"50"`, 1)
+	f.Account(acme)
+	f.Charge(s, cpu("2027-01-20", 7), cpu("2027-02-10", 30))
+	f.Correction(s, "2027-01", "2027-02", "EUR", 10*unit)
+	f.want(f.closeAndCompare("2027-02"),
+		"acme-a/app 2027-01 charge cpuHour 70.00", "acme-a/app 2027-01 correction 10.00", "acme-a/app 2027-01 terms cpuHour -20.00",
+		"acme-a/app 2027-02 charge cpuHour 300.00", "acme-a/app 2027-02 terms cpuHour -100.00",
+		"2027-01 discount contract -6.00", "2027-02 discount contract -100.00",
+		"2027-01 prepaid starter -54.00", "2027-02 prepaid starter -46.00", "= acme 54.00")
+
+	// A namesake has none of the earlier account's statements or draws.
+	f.DeleteAccount(acme, at("2027-03-02"))
+	f.Account(account{Name: "acme", At: at("2027-03-03"), Terms: `"credits": [{"id": "starter", "amount": "100", "currency": "EUR"}]`})
+	f.Charge(s, cpu("2027-03-10", 13))
+	f.must(f.Store.Read(t.Context(), report.Scope{}, func(snap *report.Snapshot) error {
+		all, err := snap.AccountSummaries(t.Context(), period("2027-03"))
+		f.must(err)
+		got := []string{strconv.Itoa(len(all))}
+		for _, a := range all {
+			got = append(got, fmt.Sprint(len(a.MonthToDate), len(a.LastMonth), a.Credits))
+		}
+		f.want(got, "1", "0 0 [{starter EUR 0 30000000 0 70000000}]")
+		return nil
+	}))
+	f.want(f.differences())
+
+	f.Exec("ALTER TABLE billing_periods DISABLE TRIGGER billing_is_append_only")
+	f.Exec(`UPDATE billing_periods SET contracts = replace(contracts::text, '"50"', '"40"')::jsonb`)
+	if got := strings.Join(f.differences(), "\n"); !strings.Contains(got, "Discount contract of "+s.UID+", 2027-02 in EUR: 20000000 micros more") {
+		t.Errorf("verify did not find the changed discount: %s", got)
+	}
+}
+
+func TestTwoAccountsBlockTheClose(t *testing.T) {
+	f := newFixture(t)
+	f.Account(account{Name: "acme"})
+	duplicate := f.Account(account{Name: "duplicate", Tenant: "acme"})
+	f.member("acme-a", "acme", "", cpu("2027-01-10", 1))
+	_, err := statements.Close(t.Context(), f.Store, closeRequest("2027-01", statements.Waivable...))
+	f.wantRefusal(err, "AccountConflict acme-a")
+	f.DeleteAccount(duplicate, at("2027-02-02"))
+	f.want(f.closeAndCompare("2027-01"), "acme-a/app 2027-01 charge cpuHour 10.00", "= acme 10.00")
+}
+
+func TestForecastAppliesContracts(t *testing.T) {
+	f := newFixture(t)
+	f.Account(account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "10"}], "minimum": {"amount": "1000", "currency": "EUR"}`})
+	usage := cpu("2027-01", 1)
+	usage.Hours = 48
+	s := f.member("acme-a", "acme", `[{"name": "cpuHour", "monthly": {"included": "100"}}]`, usage)
+	f.Watermark(s, at("2027-01-02T23"))
+	q := report.Query{Period: period("2027-01"), Forecast: true}
+	// The month has 744 hours at 10.00, of which 100 are included.
+	whole, own := f.bill(report.Scope{}, q), f.bill(report.Scope{Namespaces: []string{"acme-a"}}, q)
+	f.want([]string{fmt.Sprint(whole.Total, *whole.Forecast), fmt.Sprint(own.Total, *own.Forecast)},
+		"map[EUR:1000000000] map[EUR:5796000000]", "map[] map[EUR:6440000000]")
+}
