@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"iter"
+	"maps"
 	"math/big"
 	"reflect"
 	"slices"
@@ -68,6 +69,7 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 	differ("amount", strconv.FormatInt(int64(want.Amount), 10), strconv.FormatInt(int64(got.Amount), 10))
 	differ("quantity", decimal(recordedQuantity(want)), decimal(got.Quantity))
 	differ("unit price", price(want.UnitPrice), price(got.UnitPrice))
+	differ("exact unit price", exactPrice(want.ExactPrice), exactPrice(got.ExactPrice))
 	differ("price book", strconv.FormatInt(want.BookID, 10), strconv.FormatInt(got.BookID, 10))
 	if want.Source != meter.Subscription || want.Currency != "" { // A fee's currency is known only if its Offering sets one.
 		differ("currency", strconv.Quote(want.Currency), strconv.Quote(got.Currency))
@@ -134,6 +136,14 @@ func price(p *money.Micros) string {
 	return strconv.FormatInt(int64(*p), 10)
 }
 
+// exactPrice formats a custom meter's price as it is stored. NULL is read as zero.
+func exactPrice(micros *big.Rat) string {
+	if micros == nil || micros.Sign() == 0 {
+		return "0"
+	}
+	return decimal(truncateQuantity(micros))
+}
+
 // checkHour compares a Subscription's stored charges for the hour that starts at window
 // with recomputed ones. t holds the prices that applied then. Rows are required only
 // within finalized, the hours whose charges can no longer change.
@@ -151,7 +161,12 @@ func (v *verification) checkHour(ctx context.Context, t *versionSpan, window tim
 	}
 	var measured []charge.Usage
 	if expected {
-		measured = usage.Take(t.usage, window)
+		custom, err := v.custom.take(t, window, rows)
+		if err != nil {
+			v.reportDifference(t, window, "", fmt.Sprintf("cannot be recomputed: %v", err))
+			return nil
+		}
+		measured = append(usage.Take(t.usage, window), custom...)
 	}
 	return v.compare(t, window, expected, measured, rows)
 }
@@ -177,6 +192,10 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 			continue
 		}
 		delete(bySource, want.Source)
+		if found && v.custom.dropped.Has(want.Source.Meter(), window) {
+			want.Amount = nearestAmount(want, got)
+			v.result.WithoutUsage++
+		}
 		if err := v.result.add(want, got.Currency); err != nil {
 			return err
 		}
@@ -193,17 +212,18 @@ func (v *verification) compare(t *versionSpan, window time.Time, expected bool, 
 			v.reportDifference(t, window, got.Source, d)
 		}
 	}
-	if len(bySource) == 0 {
-		return nil
-	}
-	slices.SortFunc(stored, func(a, b postgres.RecordedCharge) int { return meter.Compare(a.Source, b.Source) })
-	for _, row := range stored {
-		if _, left := bySource[row.Source]; left {
-			v.result.Rows++
-			v.reportDifference(t, window, row.Source, fmt.Sprintf("has a row of %d micros, should have none", row.Amount))
-		}
-	}
+	v.reportSurplus(t, window, bySource)
 	return nil
+}
+
+func (v *verification) reportSurplus(t *versionSpan, window time.Time, rows map[meter.Name]postgres.RecordedCharge) {
+	if len(rows) == 0 {
+		return
+	}
+	for _, source := range slices.SortedFunc(maps.Keys(rows), meter.Compare) {
+		v.result.Rows++
+		v.reportDifference(t, window, source, fmt.Sprintf("has a row of %d micros, should have none", rows[source].Amount))
+	}
 }
 
 // reportUnrecorded reports rows that cannot be recomputed because their Subscription
@@ -216,9 +236,12 @@ func (v *verification) reportUnrecorded(t *versionSpan, window time.Time, stored
 }
 
 func (v *verification) reportDifference(t *versionSpan, window time.Time, source meter.Name, what string) {
-	v.result.Differences++
-	if v.result.Differences > maxShown {
-		return
+	v.reportf("%s (%s) %s %s: %s", t.name, t.uid, instant(window), source, what)
+}
+
+// reportf counts a difference, and prints the first maxShown.
+func (v *verification) reportf(format string, args ...any) {
+	if v.result.Differences++; v.result.Differences <= maxShown {
+		v.out.linef(format, args...)
 	}
-	v.out.linef("%s (%s) %s %s: %s", t.name, t.uid, window.UTC().Format(time.RFC3339), source, what)
 }

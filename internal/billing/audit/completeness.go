@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 const (
@@ -96,6 +97,7 @@ func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]F
 	}
 
 	var metered []postgres.Hours
+	payers := map[meter.Name][]*coverage{}
 	for i, s := range subscriptions {
 		c.checkOverlaps(s, subscriptions[i+1:])
 		if !c.selects(s.UID) {
@@ -105,8 +107,14 @@ func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]F
 		if s.calculator.Metered() {
 			metered = append(metered, s.activeHours()...)
 		}
+		for _, m := range s.calculator.Custom() {
+			payers[m.Name] = append(payers[m.Name], &subscriptions[i])
+		}
 	}
 	c.checkCollection(entries, union(metered))
+	if err := c.checkMeters(ctx, db, payers); err != nil {
+		return nil, err
+	}
 	slices.SortStableFunc(c.findings, func(a, b Finding) int { return cmp.Compare(a.Kind, b.Kind) })
 	return c.findings, nil
 }

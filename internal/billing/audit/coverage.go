@@ -112,7 +112,7 @@ func (c *completeness) checkCharges(s coverage) {
 		due = endOfTime
 	case gone:
 		due = latest(due, hour.Of(latest(c.Now, s.finalEnd())).Add(hour.Length))
-	case s.calculator.Metered():
+	case s.calculator.Metered() || len(s.calculator.Custom()) > 0 && s.calculator.Uses(charge.MeterProgress{}):
 		// Usage charges also wait for the usage collector, which may run only daily.
 		due = c.due(c.progress.ChargedAt, longestInterval)
 	}

@@ -2,7 +2,7 @@
 // modify it.
 //
 // Verify recomputes every final charge from the stored Subscription and Offering
-// versions, allocations and rates. Explain prints the steps of that computation. Both
+// versions, usage and rates. Explain prints the steps of that computation. Both
 // use package charge, as the charge run does. An allocation is one of OpenCost's usage
 // records.
 //

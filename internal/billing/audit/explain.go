@@ -16,11 +16,12 @@ import (
 type ExplainRequest struct {
 	Subscription string // NAMESPACE/NAME or a UID.
 	Period       Period
-	Source       meter.Name // Empty for all.
+	Source       meter.Name // Empty for all. A custom meter covers its classes.
 }
 
 // Explain prints a breakdown of charges. For a month or day it lists the hourly
-// amounts. For an hour it shows how each row was computed, down to the allocations.
+// amounts. For an hour it shows how each row was computed, down to the allocations,
+// series or declarations.
 func Explain(ctx context.Context, s Settings, q ExplainRequest, out io.Writer) error {
 	pool, err := open(ctx, s)
 	if err != nil {
@@ -67,7 +68,7 @@ func chargesOf(ctx context.Context, db postgres.DB, clusterID, uid string, q Exp
 		if err != nil {
 			return nil, err
 		}
-		if q.Source == "" || row.Source == q.Source {
+		if q.Source == "" || q.Source.Covers(row.Source) {
 			rows = append(rows, row)
 		}
 	}

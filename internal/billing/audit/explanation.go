@@ -37,8 +37,9 @@ type ExplainedCharge struct {
 	Details charge.Details
 
 	Offering   postgres.RecordedOffering
-	Fee        *FeeSteps   // Nil unless the charge is a fee that the Offering has.
-	Usage      *UsageSteps // Nil unless the charge is usage that the Offering prices.
+	Fee        *FeeSteps    // Nil unless the charge is a fee that the Offering has.
+	Usage      *UsageSteps  // Nil unless the charge is of a built-in meter that the Offering has.
+	Custom     *CustomSteps // Nil unless it is of a custom meter that the Offering has.
 	Recomputed money.Micros
 }
 
@@ -71,12 +72,20 @@ type UsageLine struct {
 type explainer struct {
 	postgres.Scope
 
-	db postgres.DB
+	db      postgres.DB
+	catalog meter.Catalog
 }
 
 // BuildExplanation collects what Explain prints. It only reads, one statement at a time.
+// It returns a *bill.InputError for a meter that was never recorded.
 func BuildExplanation(ctx context.Context, db postgres.DB, scope postgres.Scope, q ExplainRequest) (x Explanation, err error) {
 	e := explainer{Scope: scope, db: db}
+	if e.catalog, err = postgres.MeterCatalog(ctx, db, e.ClusterID); err != nil {
+		return x, err
+	}
+	if q.Source != "" && !e.catalog.Known(q.Source) {
+		return x, bill.Invalidf("invalid meter %q: use one of %v, a CustomMeter or METER/CLASS", q.Source, meter.Sources())
+	}
 	if x.Subscription, x.Namesakes, err = find(ctx, db, e.ClusterID, q.Subscription); err != nil {
 		return x, err
 	}
@@ -123,6 +132,12 @@ func (e explainer) addSteps(ctx context.Context, sub postgres.NamedSubscription,
 	b := charge.NewCalculator(terms, activePeriod(sub), len(sources) > 0)
 	if c.Stored.Source == meter.Subscription {
 		return c.addFeeSteps(b)
+	}
+	if c.Stored.Source.Custom() {
+		if c.Custom, err = e.customSteps(ctx, sub, b, sources, c.Stored); c.Custom != nil && err == nil {
+			c.Recomputed, err = money.Floor(c.Custom.Exact)
+		}
+		return err
 	}
 	m, billed := b.Meter(c.Stored.Source)
 	if !billed {

@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Kind is a way in which billing is incomplete.
@@ -22,6 +23,16 @@ const (
 	DuplicateLedger  Kind = "hours charged in two ledgers"
 )
 
+// Kinds that concern one custom meter. An hour is doubtful if it is final although its
+// data may have gaps.
+const (
+	MeterNotCollected Kind = "missing meter hours, not collected"
+	MeterFailed       Kind = "missing meter hours, failed"
+	MeterGivenUp      Kind = "missing meter hours, given up"
+	MeterDoubtful     Kind = "doubtful meter hours"
+	MeterStale        Kind = "stale provisional meter hours"
+)
+
 // Kinds that concern one Subscription. It is unsettled if hours that it owes are
 // overdue for their final charge.
 const (
@@ -32,16 +43,21 @@ const (
 )
 
 var remedies = map[Kind]string{
-	HourNotCollected: "Check the ResourceCostCollection CostJob. For hours older than MAX_BACKFILL_HOURS, raise it before the next run of either collector.",
-	HourGivenUp:      "Usage of these hours is not fully billed, and final charges do not change. Invoice it separately.",
-	HourWithoutUsage: "Check whether monitoring was down. If workloads ran, invoice their usage separately.",
-	HourPartial:      "Compare these hours with OpenCost and invoice the rest separately.",
-	StaleAllocations: "Check the events of the ResourceCostCollection CostJob, and that OpenCost has data for these hours.",
-	DuplicateLedger:  "CLUSTER_ID or FINOPS_DB_SCHEMA was used with different surrounding whitespace. Invoice each hour from only one ledger.",
-	ChargesMissing:   "No run will write these rows. Restore them from a database backup, or invoice them separately.",
-	Unsettled:        "Check the SubscriptionChargeCollection CostJob and the Subscription's conditions. If the object is gone, restore it or let a charge run settle it.",
-	Overlap:          "Both records were charged, usually after a restore. Compare them with explain and credit one.",
-	StaleCharges:     "Do not invoice these amounts yet. Check that both CostJobs succeed.",
+	HourNotCollected:  "Check the ResourceCostCollection CostJob. For hours older than MAX_BACKFILL_HOURS, raise it before the next run of either collector.",
+	HourGivenUp:       "Usage of these hours is not fully billed, and final charges do not change. Invoice it separately.",
+	HourWithoutUsage:  "Check whether monitoring was down. If workloads ran, invoice their usage separately.",
+	HourPartial:       "Compare these hours with OpenCost and invoice the rest separately.",
+	StaleAllocations:  "Check the events of the ResourceCostCollection CostJob, and that OpenCost has data for these hours.",
+	DuplicateLedger:   "CLUSTER_ID or FINOPS_DB_SCHEMA was used with different surrounding whitespace. Invoice each hour from only one ledger.",
+	MeterNotCollected: "Check the CustomMeterCollection CostJob. For hours older than MAX_BACKFILL_HOURS, raise it before the next run.",
+	MeterFailed:       "Correct the CustomMeter, Prometheus or the PriceBook. These hours are retried up to MAX_BACKFILL_HOURS.",
+	MeterGivenUp:      "Usage of these hours is not fully billed, and final charges do not change. Invoice it separately.",
+	MeterDoubtful:     "Check whether Prometheus had all data for these hours, and invoice the rest separately.",
+	MeterStale:        "Check the events of the CustomMeterCollection CostJob, and that Prometheus has data for these hours.",
+	ChargesMissing:    "No run will write these rows. Restore them from a database backup, or invoice them separately.",
+	Unsettled:         "Check the SubscriptionChargeCollection CostJob and the Subscription's conditions. If the object is gone, restore it or let a charge run settle it.",
+	Overlap:           "Both records were charged, usually after a restore. Compare them with explain and credit one.",
+	StaleCharges:      "Do not invoice these amounts yet. Check that both CostJobs succeed.",
 }
 
 // Remedy returns what an operator should do.
@@ -55,6 +71,11 @@ type Finding struct {
 	// UID and Name (namespace/name) are empty if the whole cluster is affected.
 	UID, Name string
 
+	// Meter is the custom meter that is affected, if any. LastError is why the last of the
+	// hours failed; tenants must not see it.
+	Meter     meter.Name
+	LastError string
+
 	// OtherUID is the second Subscription of an Overlap.
 	OtherUID string
 
@@ -67,6 +88,10 @@ func (f Finding) String() string {
 	switch {
 	case f.Kind == DuplicateLedger:
 		text += ", also under " + f.OtherLedger.String()
+	case f.LastError != "":
+		text += fmt.Sprintf(", meter %s: %.200q", f.Meter, f.LastError)
+	case f.Meter != "":
+		text += ", meter " + string(f.Meter)
 	case f.OtherUID != "":
 		text += fmt.Sprintf(", %s (%s and %s)", f.Name, f.UID, f.OtherUID)
 	case f.UID != "":

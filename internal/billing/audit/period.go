@@ -58,8 +58,8 @@ func ParsePeriod(text string) (Period, error) {
 
 // ParseSource validates a charge source. The empty string selects all sources.
 func ParseSource(text string) (meter.Name, error) {
-	if text != "" && !meter.Known(meter.Name(text)) {
-		return "", fmt.Errorf("cannot explain %q: SOURCE must be one of %v", text, meter.Sources())
+	if text != "" && !meter.Name(text).Valid() {
+		return "", fmt.Errorf("cannot explain %q: SOURCE must be one of %v, a CustomMeter or METER/CLASS", text, meter.Sources())
 	}
 	return meter.Name(text), nil
 }

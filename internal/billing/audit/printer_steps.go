@@ -48,6 +48,8 @@ func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
 		p.feeSteps(c, active)
 	case c.Usage != nil:
 		p.usageSteps(c)
+	case c.Custom != nil:
+		p.customSteps(c)
 	case row.Source == meter.Subscription:
 		p.linef("  Unexpected row: the Offering has no fee.")
 	default:

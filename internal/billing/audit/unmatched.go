@@ -38,10 +38,36 @@ func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubsc
 			maps.DeleteFunc(pending, func(_ string, s charge.Source) bool { return s.Selects(w) })
 		}
 	}
-	if !collected {
-		return nil, nil
+	measured, err := e.matchSeries(ctx, hours, pending)
+	if err != nil || !collected && !measured {
+		return nil, err
 	}
 	return slices.Sorted(maps.Keys(pending)), nil
+}
+
+// matchSeries deletes the sources that select a series of a custom meter from pending. It
+// reports whether the hours have any series.
+func (e explainer) matchSeries(ctx context.Context, hours postgres.Hours, pending map[string]charge.Source) (bool, error) {
+	if len(e.catalog) == 0 || len(pending) == 0 {
+		return false, nil
+	}
+	q := postgres.CustomQuery{ClusterID: e.ClusterID, Meters: slices.Collect(maps.Keys(e.catalog)), First: hours.First, End: hours.End}
+	entries, err := postgres.MeterHours(ctx, e.db, q)
+	if err != nil || !slices.ContainsFunc(entries, func(h postgres.MeterHour) bool { return h.RowCount > 0 }) {
+		return false, err
+	}
+	if dropped, err := postgres.ReadDroppedSeries(ctx, e.db, q); err != nil || len(dropped) > 0 {
+		clear(pending) // They may have matched.
+		return false, err
+	}
+	for ; err == nil && q.First.Before(hours.End) && len(pending) > 0; q.First = q.End {
+		q.End = earliest(q.First.Add(batchHours*hour.Length), hours.End)
+		err = postgres.EachSeries(ctx, e.db, q, namespacesOf(slices.Collect(maps.Values(pending))), func(series *charge.Series) error {
+			maps.DeleteFunc(pending, func(_ string, s charge.Source) bool { return series.SelectedBy([]charge.Source{s}) })
+			return nil
+		})
+	}
+	return true, err
 }
 
 // sourcesDuring returns the sources a Subscription had in the hours, keyed by their text.

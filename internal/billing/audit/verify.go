@@ -35,6 +35,10 @@ type Result struct {
 	Rows          int64 // Final rows that were compared.
 	Differences   int64
 
+	// WithoutUsage counts the Rows of custom meters whose usage retention has dropped. Their
+	// quantities are not checked.
+	WithoutUsage int64
+
 	// Amount is the sum of the recomputed rows in micros, regardless of currency.
 	Amount *big.Int
 	// ByCurrency holds the non-zero parts of Amount. The key XXX means no currency.
@@ -95,6 +99,7 @@ type verification struct {
 	reader, rows *pgxpool.Conn
 	books        charge.PriceBooks
 	spans        []*versionSpan
+	custom       customCheck
 	out          *printer
 	result       Result
 }
@@ -140,18 +145,25 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 		return v.result, err
 	}
 
-	for first := hours.First; first.Before(hours.End); first = first.Add(batchHours * hour.Length) {
-		if first, err = v.nextHour(ctx, q.UID, first); err != nil || first.IsZero() || !first.Before(hours.End) {
-			break
-		}
-		if err = v.batch(ctx, q.UID, postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}); err != nil {
-			break
-		}
-	}
+	err = v.batches(ctx, q.UID, hours)
+	return v.result, cmp.Or(err, v.out.err)
+}
+
+func (v *verification) batches(ctx context.Context, uid string, hours postgres.Hours) error {
+	release, err := v.connectCustom(ctx, uid)
 	if err != nil {
-		return v.result, err
+		return err
 	}
-	return v.result, v.out.err
+	defer release()
+	for first := hours.First; first.Before(hours.End); first = first.Add(batchHours * hour.Length) {
+		if first, err = v.nextHour(ctx, uid, first); err != nil || first.IsZero() || !first.Before(hours.End) {
+			return err
+		}
+		if err := v.batch(ctx, uid, postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // requireKnown returns an error for an unknown cluster ID, or a UID without versions
@@ -236,6 +248,10 @@ func (v *verification) meteredSubscriptions() iter.Seq[postgres.MeteredSubscript
 // batch verifies a range of hours for all spans. Charges and usage stream in span
 // order, so few rows are in memory at once.
 func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hours) error {
+	if err := v.openCustom(ctx, uid, hours); err != nil {
+		return err
+	}
+	defer v.custom.usage.Close()
 	usage := objects.OpenUsage(ctx, v.reader, postgres.UsageQuery{
 		ClusterID: v.ClusterID, Aggregation: v.Aggregation, First: hours.First, End: hours.End, Inline: v.meteredSubscriptions(),
 	}, nil)
@@ -250,14 +266,11 @@ func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hou
 				return err
 			}
 		}
-		if usage.Err() != nil || stored.err != nil {
+		if usage.Err() != nil || v.custom.usage.Err() != nil || stored.err != nil {
 			break
 		}
 	}
-	if err := usage.Err(); err != nil {
-		return err
-	}
-	return stored.err
+	return cmp.Or(usage.Err(), v.custom.usage.Err(), stored.err)
 }
 
 func latest(a, b time.Time) time.Time {

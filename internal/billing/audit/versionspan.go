@@ -27,6 +27,7 @@ type versionSpan struct {
 	active     tick.ActivePeriod
 	calculator charge.Calculator
 	usage      int // Index among the metered spans, or -1.
+	custom     int // Index among the current batch's spans with custom meters, or -1.
 
 	// finalEnd is the first hour after the watermark, the latest hour whose charges are
 	// final. Later rows can be final only if they are close-out rows: the last fee of a

@@ -57,7 +57,9 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 	texts, remedies := map[Status][]string{}, map[Status]string{}
 	for _, f := range findings {
 		status := Warn
-		if slices.Contains([]audit.Kind{audit.HourNotCollected, audit.StaleAllocations, audit.Unsettled, audit.StaleCharges}, f.Kind) {
+		if slices.Contains([]audit.Kind{
+			audit.HourNotCollected, audit.StaleAllocations, audit.MeterNotCollected, audit.MeterFailed, audit.MeterStale, audit.Unsettled, audit.StaleCharges,
+		}, f.Kind) {
 			status = Fail
 		}
 		if selects(f) {

@@ -26,7 +26,7 @@ import (
 type Request struct {
 	Subscription string // A uid or NAMESPACE/NAME.
 	Period       bill.Period
-	Meter        meter.Name // Empty for all.
+	Meter        meter.Name // Empty for all. A custom meter covers its classes.
 }
 
 var incompleteReasons = map[audit.Kind]IncompleteHours{
@@ -34,6 +34,11 @@ var incompleteReasons = map[audit.Kind]IncompleteHours{
 	audit.HourNotCollected: {Reason: "NotCollected", Message: "usage has not been collected"},
 	audit.HourWithoutUsage: {Reason: "NoUsage", Message: "monitoring reported no usage"},
 	audit.HourPartial:      {Reason: "Partial", Message: "only a part of the usage was collected"},
+
+	audit.MeterGivenUp:      {Reason: "GivenUp", Message: "collection was given up, so usage is not fully charged"},
+	audit.MeterNotCollected: {Reason: "NotCollected", Message: "usage has not been collected"},
+	audit.MeterFailed:       {Reason: "NotCollected", Message: "usage has not been collected"},
+	audit.MeterDoubtful:     {Reason: "Partial", Message: "a part of the usage may be missing"},
 }
 
 // Build returns the report. Its errors include those of Snapshot.Resolve, and a
@@ -52,8 +57,8 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 	}
 	x, err := audit.BuildExplanation(ctx, s.Tx, postgres.Scope{ClusterID: s.ClusterID, Aggregation: s.Aggregation},
 		audit.ExplainRequest{Subscription: match.UID, Period: period, Source: q.Meter})
-	if err == nil && slices.ContainsFunc(x.Charges, func(c audit.ExplainedCharge) bool { return c.Usage != nil }) {
-		err = s.RequireAllocations(ctx, q.Period)
+	if err == nil {
+		err = requireUsage(ctx, s, q.Period, x.Charges)
 	}
 	if err != nil {
 		return Report{}, err
@@ -80,9 +85,23 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 		}
 	}
 	if q.Meter != meter.Subscription {
-		err = r.addIncompleteHours(ctx, s)
+		err = r.addIncompleteHours(ctx, s, q.Meter)
 	}
 	return r, err
+}
+
+// requireUsage refuses if retention has dropped the usage behind the steps of any charge.
+func requireUsage(ctx context.Context, s *report.Snapshot, p bill.Period, charges []audit.ExplainedCharge) error {
+	var dropped []meter.Name
+	for _, c := range charges {
+		if c.Custom != nil && c.Custom.Dropped {
+			dropped = append(dropped, c.Custom.Meter.Name)
+		}
+	}
+	if err := s.RequireSeries(ctx, p, dropped); err != nil || !slices.ContainsFunc(charges, func(c audit.ExplainedCharge) bool { return c.Usage != nil }) {
+		return err
+	}
+	return s.RequireAllocations(ctx, p)
 }
 
 // assumedCurrencies returns the currency in which fees without one were invoiced ("close
@@ -93,7 +112,10 @@ func assumedCurrencies(ctx context.Context, s *report.Snapshot, uid string, p bi
 
 func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	row := explained.Stored
-	c := Charge{Hour: row.Window, Meter: string(row.Source), Quantity: charge.FormatQuantity(row.Quantity), Final: row.Finalized}
+	c := Charge{Hour: row.Window, Meter: string(row.Source.Meter()), Class: row.Source.Class(), Quantity: charge.FormatQuantity(row.Quantity), Final: row.Finalized}
+	if row.Source.Custom() {
+		c.ExactPrice = units(row.ExactPrice)
+	}
 	if row.Currency != "" {
 		c.Currency, c.UnitPrice = &row.Currency, (*bill.Micros)(row.UnitPrice)
 	}
@@ -108,17 +130,20 @@ func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	return err
 }
 
-func (r *Report) addIncompleteHours(ctx context.Context, s *report.Snapshot) error {
+func (r *Report) addIncompleteHours(ctx context.Context, s *report.Snapshot, selected meter.Name) error {
 	findings, err := audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
 		ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: r.From, To: r.To, UID: r.UID},
 	})
 	for _, f := range findings {
-		if hours, ok := incompleteReasons[f.Kind]; ok {
-			hours.Period = bill.Period{From: f.Hours.First, To: f.Hours.End}
+		concerned := selected == "" || f.Meter == selected.Meter() || f.Meter == "" && meter.Known(selected)
+		if hours, ok := incompleteReasons[f.Kind]; ok && concerned {
+			if hours.Period, hours.Meter = (bill.Period{From: f.Hours.First, To: f.Hours.End}), string(f.Meter); f.Meter != "" {
+				hours.Message += " (meter " + hours.Meter + ")"
+			}
 			r.IncompleteHours = append(r.IncompleteHours, hours)
 		}
 	}
-	slices.SortFunc(r.IncompleteHours, func(a, b IncompleteHours) int { return a.From.Compare(b.From) })
+	slices.SortStableFunc(r.IncompleteHours, func(a, b IncompleteHours) int { return a.From.Compare(b.From) })
 	return err
 }
 
@@ -144,13 +169,20 @@ func stepsOf(c audit.ExplainedCharge, scope report.Scope) *Steps {
 	if c.Usage != nil {
 		steps.Usage = usageOf(c.Usage, scope)
 	}
+	if c.Custom != nil {
+		steps.Usage = customUsageOf(c.Custom, scope)
+	}
 	return steps
+}
+
+func marginOf(m money.Margin) *Margin {
+	return &Margin{Absolute: (*bill.Micros)(m.AbsoluteMicros), FactorMilli: m.FactorMilli}
 }
 
 func usageOf(steps *audit.UsageSteps, scope report.Scope) *Usage {
 	u := &Usage{Basis: steps.Meter.Basis.String(), AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
 	if scope.All() {
-		u.Margin = &Margin{Absolute: (*bill.Micros)(steps.Meter.Margin.AbsoluteMicros), FactorMilli: steps.Meter.Margin.FactorMilli}
+		u.Margin = marginOf(steps.Meter.Margin)
 		if c := steps.Cluster; c != nil {
 			u.Cluster = &ClusterUsage{Measured: charge.FormatQuantity(c.Measured), Unclaimed: charge.FormatQuantity(c.Unclaimed), Unrated: charge.FormatQuantity(c.Unrated)}
 		}

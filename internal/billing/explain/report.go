@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Report lists the charges of one Subscription. Its sums exclude adjustments, such as
@@ -18,7 +19,7 @@ type Report struct {
 	DeactivatedAt    *time.Time           `json:"deactivatedAt"`
 	Total            bill.Sums            `json:"total"`
 	Provisional      bill.Sums            `json:"provisional"` // The part of Total that may change.
-	Meters           map[string]bill.Sums `json:"meters"`
+	Meters           map[string]bill.Sums `json:"meters"`      // Each adds up its classes.
 	IncompleteHours  []IncompleteHours    `json:"incompleteHours"`
 	UnmatchedSources []string             `json:"unmatchedSources"` // Usage sources that selected no workload.
 	Charges          []Charge             `json:"charges"`
@@ -47,21 +48,27 @@ type ClusterIdle struct {
 type IncompleteHours struct {
 	bill.Period
 
+	Meter   string `json:"meter,omitempty"` // A custom meter. Empty for the built-in ones.
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
 }
 
-// A Charge is the amount for one hour and meter. Quantities are truncated decimals.
+// A Charge is the amount for one hour, meter and class. Quantities are truncated decimals.
 type Charge struct {
-	Hour      time.Time    `json:"hour"`
-	Meter     string       `json:"meter"`
-	Quantity  string       `json:"quantity"`
-	UnitPrice *bill.Micros `json:"unitPriceMicros"` // Nil if several prices apply.
-	Currency  *string      `json:"currency"`        // Nil if several currencies apply.
-	Amount    bill.Sums    `json:"amount"`
-	Final     bool         `json:"final"`
-	Steps     *Steps       `json:"steps"` // Nil unless the period is one hour.
+	Hour       time.Time    `json:"hour"`
+	Meter      string       `json:"meter"`
+	Class      string       `json:"class,omitempty"`
+	Quantity   string       `json:"quantity"`
+	UnitPrice  *bill.Micros `json:"unitPriceMicros"`     // Nil if several prices apply, and for a custom meter.
+	ExactPrice string       `json:"unitPrice,omitempty"` // A custom meter's, in currency units.
+	Currency   *string      `json:"currency"`            // Nil if several currencies apply.
+	Amount     bill.Sums    `json:"amount"`
+	Final      bool         `json:"final"`
+	Steps      *Steps       `json:"steps"` // Nil unless the period is one hour.
 }
+
+// Source returns the meter with its class.
+func (c Charge) Source() string { return string(meter.Name(c.Meter).WithClass(c.Class)) }
 
 // Steps show how a charge follows from what is stored now.
 type Steps struct {
@@ -86,8 +93,21 @@ type Usage struct {
 	Basis           string        `json:"basis"` // Usage, Request or Max.
 	Margin          *Margin       `json:"margin,omitempty"`
 	Cluster         *ClusterUsage `json:"cluster,omitempty"`
+	Custom          *Custom       `json:"custom,omitempty"`
 	AllocationCount int           `json:"allocationCount"`
 	Allocations     []Allocation  `json:"allocations"` // The first 200.
+}
+
+// Custom holds the steps that only a custom meter has. Prices and amounts are decimals in
+// currency units.
+type Custom struct {
+	Type          meter.Kind `json:"type"`
+	Unit          string     `json:"unit"`
+	ActiveMinutes *int       `json:"activeMinutes,omitempty"` // Nil for a declared meter.
+	Divisor       string     `json:"divisor,omitempty"`
+	Rate          string     `json:"rate,omitempty"`       // Left out in namespace scope.
+	MonthHours    int64      `json:"monthHours,omitempty"` // They divide a rate that is per month.
+	Exact         string     `json:"exactAmount"`          // Before it is rounded down.
 }
 
 // A Margin turns a PriceBook's rate into the unit price. At most one field is set.
@@ -103,7 +123,8 @@ type ClusterUsage struct {
 	Unrated   string `json:"unrated"`   // It has no rate.
 }
 
-// An Allocation is the usage of one workload.
+// An Allocation is the usage of one workload. For a custom meter it is a series or a declared
+// value, and the prices are in the Charge and in Custom.
 type Allocation struct {
 	Workload        *string      `json:"workload"` // Nil if its namespace is out of scope.
 	From            time.Time    `json:"from"`
@@ -114,6 +135,9 @@ type Allocation struct {
 	UnitPrice       *bill.Micros `json:"unitPriceMicros"` // Nil if it is not charged.
 	Currency        *string      `json:"currency"`
 	Amount          bill.Micros  `json:"amountMicros"` // Rounded down. The charge rounds only the sum.
+
+	// Value is the sum of a series' active minutes, or the declared value.
+	Value string `json:"value,omitempty"`
 
 	// Quantity is one of these. They are omitted for the basis Usage, and Requested
 	// also if no request was recorded.

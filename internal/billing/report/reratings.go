@@ -10,7 +10,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 )
@@ -39,7 +38,8 @@ func (s *Snapshot) allReratings(ctx context.Context, month bill.Period) ([]Rerat
 	for i := range all {
 		r := &all[i]
 		var prices struct {
-			PriceBook *pricing.Prices `json:"priceBook"`
+			PriceBook *pricing.Prices        `json:"priceBook"`
+			Scheduled []rerating.DatedPrices `json:"scheduled"`
 			Offerings map[string]struct {
 				ShareIdle *bool `json:"shareIdle"`
 			} `json:"offerings"`
@@ -47,9 +47,7 @@ func (s *Snapshot) allReratings(ctx context.Context, month bill.Period) ([]Rerat
 		if err := json.Unmarshal(r.Prices, &prices); err != nil {
 			return nil, fmt.Errorf("cannot read the prices of re-rating %s: %w", r.ID, err)
 		}
-		if p := prices.PriceBook; p != nil {
-			r.Book = &charge.PriceBook{Currency: p.Currency, Rates: charge.RatesOf(p.Rates)}
-		}
+		r.SetPrices(prices.PriceBook, prices.Scheduled)
 		r.Offerings = map[string]rerating.Offering{}
 		for name, o := range prices.Offerings {
 			if r.Complete { // It predates re-ratings of shareIdle.

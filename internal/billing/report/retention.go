@@ -8,6 +8,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // RequireRetained returns a *bill.RefusalError if retention has dropped charges of
@@ -35,6 +36,25 @@ func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Period) error {
 // RequireAllocations is RequireRetained for the usage that charges are computed from.
 func (s *Snapshot) RequireAllocations(ctx context.Context, p bill.Period) error {
 	return s.requirePartitions(ctx, p, "provider_allocations", "allocations")
+}
+
+// RequireSeries is RequireAllocations for custom meters.
+func (s *Snapshot) RequireSeries(ctx context.Context, p bill.Period, meters []meter.Name) error {
+	if len(meters) == 0 {
+		return nil
+	}
+	dropped, err := postgres.ReadDroppedSeries(ctx, s.Tx, postgres.CustomQuery{ClusterID: s.ClusterID, Meters: meters, First: p.From, End: p.To})
+	if err != nil {
+		return err
+	}
+	blockers := make([]bill.Blocker, len(dropped))
+	for i, d := range dropped {
+		blockers[i] = bill.Blocker{
+			Reason: bill.ReasonDataDropped, Subject: bill.Period{From: d.First, To: d.End}.String(),
+			Message: fmt.Sprintf("retention has dropped the usage of meter %s in this period; choose a later one, or read a closed month with the statements command", d.Meter),
+		}
+	}
+	return bill.Refuse(blockers...)
 }
 
 func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {

@@ -39,6 +39,7 @@ func (d *draft) checkCompleteness(ctx context.Context, snap *report.Snapshot, un
 		switch {
 		case f.Kind == audit.Overlap || f.Kind == audit.DuplicateLedger:
 			d.blockOn(ReasonChargedTwice, f)
+		case f.Meter != "": // See checkCustomMeters.
 		case f.UID == "":
 			// The finding concerns the cluster's usage data, not one Subscription.
 			for h := f.Hours.First.UTC(); h.Before(f.Hours.End); h = h.Add(hour.Length) {

@@ -44,8 +44,8 @@ func (q RerateRequest) Validate() error {
 	}
 	for _, m := range q.Meters {
 		switch name := meter.Name(m); {
-		case !meter.Known(name):
-			errs = append(errs, bill.Invalidf("invalid --meter %q: use any of %v, such as --meter %s", m, meter.Sources(), meter.Example))
+		case !name.Valid():
+			errs = append(errs, bill.Invalidf("invalid --meter %q: use any of %v, a CustomMeter or METER/CLASS, such as --meter %s", m, meter.Sources(), meter.Example))
 		case !q.Prices.Names(name):
 			errs = append(errs, bill.Invalidf("invalid --meter %s: the file has neither a rate for it nor an Offering; add one, or leave out the meter", m))
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A GapReason says why a report lacks the usage of some hours, or a part of it.
@@ -37,8 +38,9 @@ var gapMessages = map[GapReason]string{
 type Gap struct {
 	bill.Period
 
-	Reason  GapReason `json:"reason"`
-	Message string    `json:"message"`
+	Meter   meter.Name `json:"meter,omitempty"` // A custom meter. Empty for the built-in ones.
+	Reason  GapReason  `json:"reason"`
+	Message string     `json:"message"`
 }
 
 // A storedHour is a row of hours.sql.
@@ -79,12 +81,12 @@ func (h storedHour) gap() GapReason {
 }
 
 // gapsOf merges adjacent hours that have the same reason.
-func gapsOf(hours []storedHour) []Gap {
+func gapsOf(hours []storedHour, gap func(storedHour) GapReason) []Gap {
 	gaps := []Gap{}
 	for i, h := range hours {
-		switch reason, end := h.gap(), h.Hour.Add(hour.Length); {
+		switch reason, end := gap(h), h.Hour.Add(hour.Length); {
 		case reason == "":
-		case i > 0 && hours[i-1].gap() == reason:
+		case i > 0 && gap(hours[i-1]) == reason:
 			gaps[len(gaps)-1].To = end
 		default:
 			gaps = append(gaps, Gap{Period: bill.Period{From: h.Hour, To: end}, Reason: reason, Message: gapMessages[reason]})

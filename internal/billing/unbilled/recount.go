@@ -42,11 +42,7 @@ func readFinalSpans(ctx context.Context, snap *report.Snapshot, hours []storedHo
 	if err != nil {
 		return nil, err
 	}
-	uids := make([]string, len(spans))
-	for i := range spans {
-		uids[i] = spans[i].UID
-	}
-	watermarks, err := postgres.Watermarks(ctx, snap.Tx, snap.ClusterID, uids)
+	watermarks, err := postgres.Watermarks(ctx, snap.Tx, snap.ClusterID, uidsOf(spans))
 	for i := range spans {
 		s := &spans[i]
 		if end := watermarks[s.UID].Add(hour.Length); len(s.Meters) == 0 {

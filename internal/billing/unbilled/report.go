@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -38,23 +39,26 @@ type Amount struct {
 	Cost     bill.Sums `json:"cost"`
 }
 
-// A Total sums the items of a meter.
+// A Total sums the items of a meter, or of one class of a custom meter.
 type Total struct {
 	Meter       meter.Name `json:"meter"`
+	Class       string     `json:"class,omitempty"`
+	Unit        string     `json:"-"`
 	Measured    string     `json:"measured"`
 	Unclaimed   Amount     `json:"unclaimed"`
 	Unrated     Amount     `json:"unrated"`
 	BilledTwice Amount     `json:"billedTwice"`
 }
 
-// An Item is the usage of one namespace and meter that leaks for one reason. Usage that
-// is billed twice has an Item for each set of Subscriptions.
+// An Item is the usage of one namespace, meter and class that leaks for one reason. Usage
+// that is billed twice has an Item for each set of Subscriptions.
 type Item struct {
 	Amount
 	bill.Period // From its first to its last hour.
 
-	Namespace string            `json:"namespace"` // Of the workloads.
+	Namespace string            `json:"namespace"` // Of the workloads, or of the declaring Subscription.
 	Meter     meter.Name        `json:"meter"`
+	Class     string            `json:"class,omitempty"`
 	Reason    charge.LeakReason `json:"reason"`
 
 	Subscriptions []Subscription `json:"subscriptions"`
@@ -66,6 +70,12 @@ type Subscription struct {
 	Name string `json:"name"` // NAMESPACE/NAME.
 }
 
+// Source returns the meter with its class.
+func (i Item) Source() meter.Name { return i.Meter.WithClass(i.Class) }
+
+// Where returns the namespace, or a placeholder for series without one.
+func (i Item) Where() string { return cmp.Or(i.Namespace, "<none>") }
+
 // Names lists the Subscriptions of the item. It counts those beyond limit.
 func (i Item) Names(limit int) string {
 	names := make([]string, len(i.Subscriptions))
@@ -75,7 +85,7 @@ func (i Item) Names(limit int) string {
 	return Abridge(names, limit)
 }
 
-// Build computes the report from the stored allocations. The scope of the snapshot
+// Build computes the report from the stored usage. The scope of the snapshot
 // selects the namespaces of the workloads. Hours after now are left out.
 func Build(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Report, error) {
 	if period.From.After(now) {
@@ -89,17 +99,33 @@ func Build(ctx context.Context, snap *report.Snapshot, period bill.Period, now t
 	if err != nil {
 		return Report{}, err
 	}
-	r := Report{Period: period, Gaps: gapsOf(hours), Meters: []Total{}}
+	l, err := t.readLedger(ctx, period)
+	if err != nil {
+		return Report{}, err
+	}
+	covered := coverage{}
+	if err := t.addCustom(ctx, l, hours, math.MaxInt64, covered); err != nil {
+		return Report{}, err
+	}
+	r := Report{Period: period, Gaps: gapsOf(hours, storedHour.gap), Meters: []Total{}}
+	if t.onlyCustom && !slices.ContainsFunc(hours, func(h storedHour) bool { return h.State != "" }) {
+		r.Gaps = r.Gaps[:0] // The cluster runs without OpenCost.
+	}
+	r.Gaps = append(r.Gaps, l.gaps(hours)...)
 	hours = slices.DeleteFunc(hours, func(h storedHour) bool { return !h.Final })
 	if err := t.addAllocations(ctx, hours); err != nil {
 		return Report{}, err
 	}
-	r.Hours = len(hours)
+	for _, h := range hours {
+		covered.add(h.Hour, true)
+	}
+	r.Hours, _ = covered.count()
 	r.Unused = slices.DeleteFunc(slices.Clone(snap.Scope.Namespaces), func(namespace string) bool { return t.namespaces[namespace] })
 	for _, m := range t.meters() {
 		c := t.claims[m]
 		r.Meters = append(r.Meters, Total{
-			Meter: m, Measured: charge.FormatQuantity(c.Measured), Unclaimed: t.amount(m, c.Unbilled.Where(charge.LeakReason.Unclaimed)),
+			Meter: m.Meter(), Class: m.Class(), Unit: t.catalog.Lookup(m).DisplayUnit,
+			Measured: charge.FormatQuantity(c.Measured), Unclaimed: t.amount(m, c.Unbilled.Where(charge.LeakReason.Unclaimed)),
 			Unrated: t.amount(m, c.Unbilled.Of(charge.NoRate)), BilledTwice: t.amount(m, c.Unbilled.Of(charge.BilledTwice)),
 		})
 	}
@@ -117,7 +143,10 @@ func (t *tally) sortedItems() []Item {
 		sum := t.items[k]
 		subscriptions := slices.AppendSeq([]Subscription{}, maps.Keys(sum.subscriptions))
 		slices.SortFunc(subscriptions, func(a, b Subscription) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID)) })
-		items[i] = Item{Namespace: k.namespace, Meter: k.meter, Reason: k.reason, Amount: t.amount(k.meter, sum.leaks), Period: sum.period, Subscriptions: subscriptions}
+		items[i] = Item{
+			Namespace: k.namespace, Meter: k.meter.Meter(), Class: k.meter.Class(), Reason: k.reason,
+			Amount: t.amount(k.meter, sum.leaks), Period: sum.period, Subscriptions: subscriptions,
+		}
 	}
 	return items
 }

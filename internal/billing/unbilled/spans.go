@@ -5,6 +5,7 @@ import (
 	"context"
 	"iter"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -23,6 +24,21 @@ type span struct {
 	postgres.MeteredSubscription
 
 	OfferingVersionID int64
+
+	custom charge.Meters
+}
+
+func (s *span) namespace() string {
+	namespace, _, _ := strings.Cut(s.Name, "/")
+	return namespace
+}
+
+func uidsOf(spans []span) []string {
+	uids := make([]string, len(spans))
+	for i := range spans {
+		uids[i] = spans[i].UID
+	}
+	return uids
 }
 
 // readSpans returns the spans that cover hours, which must be sorted and not empty.
@@ -43,14 +59,14 @@ func readSpans(ctx context.Context, snap *report.Snapshot, hours []storedHour) (
 	}
 	slices.Sort(ids)
 	offerings, err := postgres.OfferingVersions(ctx, snap.Tx, snap.ClusterID, slices.Compact(ids))
-	meters := map[int64]charge.Meters{}
+	terms := map[int64]charge.Terms{}
 	for _, o := range offerings {
-		terms, _ := objects.RecordedTerms(o) // Invalid terms charge nothing, like empty ones.
-		meters[o.ID] = terms.Meters
+		terms[o.ID], _ = objects.RecordedTerms(o) // Invalid terms charge nothing, like empty ones.
 	}
 	var payer int32
 	for i := range spans {
-		spans[i].Meters, spans[i].Payer = meters[spans[i].OfferingVersionID], payer
+		t := terms[spans[i].OfferingVersionID]
+		spans[i].Meters, spans[i].custom, spans[i].Payer = t.Meters, t.Custom, payer
 		payer++
 	}
 	return spans, err

@@ -38,13 +38,14 @@ func kindOf(reason charge.LeakReason) Kind {
 }
 
 // maxSummaryRows bounds the allocations that Summarize reads for hours without valid
-// totals, because close holds the billing lock meanwhile. The last hour read may exceed it.
+// totals, and the series of custom meters, because close holds the billing lock meanwhile.
+// The last hour read may exceed it.
 const maxSummaryRows = 1_000_000
 
 // A Summary has the totals of a Report, but only examples of its items.
 type Summary struct {
 	Hours     int // The number of hours covered.
-	Unchecked int // Hours left out: they exceed maxSummaryRows, or have only stale totals.
+	Unchecked int // Hours left out: they exceed maxSummaryRows, have only stale totals, or were dropped.
 	Findings  []Finding
 }
 
@@ -52,7 +53,8 @@ type Summary struct {
 type Finding struct {
 	Amount
 
-	Meter meter.Name
+	Meter meter.Name // With its class.
+	Unit  string
 	Kind  Kind
 
 	// Parts of the measured usage, for Unclaimed: all of it, and what a Subscription
@@ -70,14 +72,14 @@ func (f Finding) String() string {
 	if f.Kind == Unclaimed {
 		fmt.Fprintf(&text, "%.3g%%, ", 100*f.Share)
 	}
-	fmt.Fprintf(&text, "%s %s", Round(f.Quantity), meter.Lookup(f.Meter).DisplayUnit)
+	text.WriteString(strings.TrimSpace(Round(f.Quantity) + " " + f.Unit))
 	for _, currency := range bill.Currencies(f.Cost) {
 		fmt.Fprintf(&text, ", %s %s", Round(f.Cost[currency].Decimal()), currency)
 	}
 	examples := make([]string, min(len(f.Examples), shown))
 	for i := range examples {
 		e := f.Examples[i]
-		examples[i] = fmt.Sprintf("%s (%s)", e.Namespace, strings.TrimSuffix(string(e.Reason)+": "+e.Names(shown), ": "))
+		examples[i] = fmt.Sprintf("%s (%s)", e.Where(), strings.TrimSuffix(string(e.Reason)+": "+e.Names(shown), ": "))
 	}
 	if len(examples) > 0 {
 		text.WriteString(", such as in " + strings.Join(examples, ", "))
@@ -111,6 +113,7 @@ type recordedClaim struct {
 // Summarize covers the whole cluster. It takes the totals that the charge runs recorded,
 // which outlive retention. It reads allocations only for the newest hours whose totals are
 // missing or stale, and for the last hour of each finding, which supplies the examples.
+// The totals of custom meters have no class or cost, so it reads their newest series.
 func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Summary, error) {
 	hours, err := readHours(ctx, snap, period, now)
 	if err != nil {
@@ -129,18 +132,27 @@ func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, n
 	if err != nil {
 		return Summary{}, err
 	}
-	toRead, summary := t.addRecorded(hours, recorded)
-	if err := t.addAllocations(ctx, toRead); err != nil {
+	l, err := t.readLedger(ctx, period)
+	if err != nil {
+		return Summary{}, err
+	}
+	covered := coverage{}
+	if err := t.addAllocations(ctx, t.addRecorded(hours, recorded, covered)); err != nil {
+		return Summary{}, err
+	}
+	if err := t.addCustom(ctx, l, hours, maxSummaryRows, covered); err != nil {
 		return Summary{}, err
 	}
 	// An absurd cost stays capped: an error would keep the month from being closed.
-	summary.Findings = t.findings()
+	summary := Summary{Findings: t.findings()}
+	_, summary.Unchecked = covered.count()
+	summary.Hours = len(covered) - summary.Unchecked
 	return summary, nil
 }
 
 // addRecorded adds the valid recorded totals of all hours but those whose allocations must
-// be read. It returns the latter, and a Summary without findings.
-func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim) (toRead []storedHour, s Summary) {
+// be read. It returns the latter.
+func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim, covered coverage) (toRead []storedHour) {
 	var rows int64
 	hasExample := findingSet{}
 	for _, h := range slices.Backward(hours) {
@@ -149,18 +161,18 @@ func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recorde
 		switch {
 		case valid && h.Final && hasExample.add(claims), !valid && h.Final && rows < maxSummaryRows:
 			toRead, rows = append(toRead, h), rows+h.CollectedRows
-			s.Hours++
+			covered.add(h.Hour, true)
 		case valid:
 			for _, c := range claims {
 				t.claims.Merge(charge.Claims{c.Meter: {Measured: c.Measured, Unclaimed: new(big.Rat), Unrated: new(big.Rat), Unbilled: c.Unbilled}})
 			}
-			s.Hours++
+			covered.add(h.Hour, true)
 		case h.Final || len(claims) > 0:
-			s.Unchecked++
+			covered.add(h.Hour, false)
 		}
 	}
 	slices.Reverse(toRead)
-	return toRead, s
+	return toRead
 }
 
 type findingKey struct {
@@ -198,11 +210,11 @@ func (t *tally) findings() []Finding {
 			if len(leaks) == 0 {
 				continue
 			}
-			f := Finding{Amount: t.amount(m, leaks), Meter: m, Kind: kind}
+			f := Finding{Amount: t.amount(m, leaks), Meter: m, Unit: t.catalog.Lookup(m).DisplayUnit, Kind: kind}
 			if kind == Unclaimed {
 				f.Share, f.SelectedShare = c.Share(leaks.Quantity()), c.Share(leaks.Of(charge.NoMeter, charge.NoRequest).Quantity())
 			}
-			f.Examples = slices.DeleteFunc(slices.Clone(items), func(i Item) bool { return i.Meter != m || kindOf(i.Reason) != kind })
+			f.Examples = slices.DeleteFunc(slices.Clone(items), func(i Item) bool { return i.Source() != m || kindOf(i.Reason) != kind })
 			findings = append(findings, f)
 		}
 	}

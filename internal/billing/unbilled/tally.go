@@ -27,6 +27,9 @@ type tally struct {
 	scope report.Scope // Of the workloads.
 	books charge.PriceBooks
 
+	catalog    meter.Catalog // Not set by Recount.
+	onlyCustom bool          // The cluster has custom meters, and no Subscription pays for a built-in one.
+
 	claims     charge.Claims
 	items      map[itemKey]*itemSum
 	namespaces map[string]bool // Those with a workload.
@@ -50,6 +53,14 @@ type itemSum struct {
 func newTally(ctx context.Context, snap *report.Snapshot, scope report.Scope) (*tally, error) {
 	books, err := postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
 	return &tally{snap: snap, scope: scope, books: books, claims: charge.Claims{}, items: map[itemKey]*itemSum{}, namespaces: map[string]bool{}}, err
+}
+
+// readLedger reads the custom meters and the state of their hours.
+func (t *tally) readLedger(ctx context.Context, p bill.Period) (_ *ledger, err error) {
+	if t.catalog, err = postgres.MeterCatalog(ctx, t.snap.Tx, t.snap.ClusterID); err != nil {
+		return nil, err
+	}
+	return readLedger(ctx, t.snap, t.catalog, p)
 }
 
 // addAllocations matches the allocations of sorted hours with the usage sources.
@@ -133,7 +144,11 @@ func (t *tally) amount(m meter.Name, leaks charge.Leaks) Amount {
 	exact := map[string]*big.Rat{}
 	for _, l := range leaks {
 		book := t.books[l.BookID]
-		cost := new(big.Rat).Mul(l.Quantity, big.NewRat(int64(book.Rates[m]), 1))
+		cost := big.NewRat(int64(book.Rates[m]), 1)
+		if rate, rated := book.Custom.Lookup(m); rated {
+			cost = rate.UnitPrice(money.Margin{}, l.Month)
+		}
+		cost.Mul(cost, l.Quantity)
 		exact[book.Currency] = cost.Add(cost, cmp.Or(exact[book.Currency], new(big.Rat)))
 	}
 	a := Amount{Quantity: charge.FormatQuantity(leaks.Quantity())}

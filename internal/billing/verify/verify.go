@@ -44,6 +44,9 @@ func Run(ctx context.Context, s audit.Settings, q Request, out io.Writer) (bool,
 	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
 		fmt.Fprintf(out, "No final rows are selected. The cluster has final rows from %s to %s.\n", span.First.Format(time.RFC3339), span.End.Format(time.RFC3339))
 	}
+	if result.WithoutUsage > 0 {
+		fmt.Fprintf(out, "Retention has dropped the usage of %d rows of custom meters. Their prices and amounts were checked, but not their quantities.\n", result.WithoutUsage)
+	}
 	fmt.Fprint(out, result.CurrencyNote())
 	_, err = fmt.Fprintf(out, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
 		result.Rows, result.Subscriptions, result.Amount, result.Differences)

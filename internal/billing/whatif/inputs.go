@@ -41,6 +41,10 @@ type inputs struct {
 	meters    map[meter.Name]bool          // Those whose usage is repriced.
 	requested map[meter.Name]bool          // Those of them whose requests are needed.
 
+	catalog      meter.Catalog
+	customMeters map[meter.Name]bool // Those whose usage is repriced.
+	monthly      bool                // A recorded Offering has monthly terms.
+
 	properties    map[int64]*bill.Version
 	uids          []string // Nil for the whole cluster.
 	subscriptions []*subscription
@@ -71,8 +75,12 @@ func loadInputs(ctx context.Context, s *report.Snapshot, q Request, proposal *re
 		proposal: proposal, currency: bill.UnknownCurrency,
 		offerings: map[int64]*storedOffering{}, latest: map[string]*storedOffering{}, byName: map[string][]*storedOffering{},
 		meters: map[meter.Name]bool{}, requested: map[meter.Name]bool{}, versions: map[int64]*version{}, words: map[string]string{},
+		customMeters: map[meter.Name]bool{},
 	}
 	if in.books, err = postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID); err != nil {
+		return nil, err
+	}
+	if in.catalog, err = postgres.MeterCatalog(ctx, s.Tx, s.ClusterID); err != nil {
 		return nil, err
 	}
 	if proposal.Book != nil {
@@ -96,7 +104,9 @@ func (in *inputs) loadOfferings(ctx context.Context, s *report.Snapshot) error {
 	q := postgres.NewQuery("read the Offerings", "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
 	err := postgres.Each(ctx, s.Tx, q, func(row *postgres.RecordedOffering) error {
 		o := &storedOffering{id: row.ID, name: row.Namespace + "/" + row.Name, charged: map[meter.Name]bool{}, variants: map[string]*offering{}}
-		o.terms, _ = objects.RecordedTerms(*row) // Invalid terms were never charged, like empty ones.
+		spec, _ := objects.RecordedSpec(*row)
+		o.terms, _ = objects.Terms(spec.Pricing) // Invalid terms were never charged, like empty ones.
+		in.monthly = in.monthly || hasMonthlyTerms(spec.Pricing)
 		in.offerings[row.ID], in.latest[row.UID], in.latest[o.name], in.byName[o.name] = o, o, o, append(in.byName[o.name], o)
 		return nil
 	})
@@ -109,6 +119,11 @@ func (in *inputs) loadOfferings(ctx context.Context, s *report.Snapshot) error {
 		}
 	}
 	return nil
+}
+
+func hasMonthlyTerms(p v1alpha1.Pricing) bool {
+	return slices.ContainsFunc(p.ResourcePricing, func(m v1alpha1.Meter) bool { return m.Monthly != nil }) ||
+		slices.ContainsFunc(p.CustomMeters, func(m v1alpha1.CustomMeterPricing) bool { return m.Monthly != nil })
 }
 
 // offeringsOf returns the Offering versions that the charges of s can name.

@@ -28,9 +28,23 @@ type offering struct {
 	terms                    [sides]charge.Terms
 	tariffs                  [sides][]*charge.Tariff // Empty unless repriceUsage.
 	repriceFee, repriceUsage bool
+	byCurrency               []currencyTariff // The proposed tariffs.
+
+	custom *customPrices // Nil unless a custom meter is repriced.
 
 	// tallies is how many sides sum their usage separately. Equal bases share a sum.
 	tallies side
+}
+
+// reprices reports whether the charges of a source are recomputed.
+func (o *offering) reprices(source meter.Name) bool {
+	switch {
+	case source == meter.Subscription:
+		return o.repriceFee
+	case meter.Known(source):
+		return o.repriceUsage
+	}
+	return o.custom != nil && rerating.Covers(o.custom.names, source)
 }
 
 // tariff returns nil for a meter that is not charged or not repriced.
@@ -58,6 +72,7 @@ func (in *inputs) newOffering(stored *storedOffering, stack rerating.Stack, sour
 	before, after := stack.Terms(hour, nil, stored.name, stored.terms), stack.Terms(hour, sources, stored.name, stored.terms)
 	o := &offering{storedOffering: stored, terms: [sides]charge.Terms{before, after}, tallies: 1}
 	o.repriceFee = !reflect.DeepEqual(before.Fee, after.Fee) || before.FeeCurrency != after.FeeCurrency
+	o.custom = in.newCustomPrices(stored, stack, sources, hour)
 	replaced := map[meter.Name]charge.PriceBooks{}
 	for _, m := range after.Meters {
 		if rate, replaces := stack.Rate(hour, m.Name); replaces && slices.Contains(sources, m.Name) {
@@ -83,6 +98,9 @@ func (in *inputs) newOffering(stored *storedOffering, stack rerating.Stack, sour
 			}
 			o.tariffs[at] = append(o.tariffs[at], tariff)
 		}
+	}
+	for _, tariff := range o.tariffs[proposed] {
+		o.byCurrency = append(o.byCurrency, splitByCurrency(tariff)...)
 	}
 	return o
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	strictjson "sigs.k8s.io/json"
@@ -14,7 +15,6 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
@@ -26,27 +26,25 @@ import (
 type Prices struct {
 	// PriceBook replaces the rates of usage. Nil keeps the stored rates.
 	PriceBook *pricing.Prices `json:"priceBook"`
+	// Scheduled holds the PriceBook's rates after each of its dated changes, oldest first.
+	Scheduled []rerating.DatedPrices `json:"scheduled,omitempty"`
 	// Offerings replace the pricing of the Offerings with the same NAMESPACE/NAME.
 	Offerings map[string]v1alpha1.Pricing `json:"offerings"`
 
 	warnings []string
 }
 
-// Names reports whether the prices can set a fee or meter: by a rate, or by an Offering.
+// Names reports whether the prices can set a fee, meter or class: by a rate, or by an Offering.
 func (p *Prices) Names(source meter.Name) bool {
-	if len(p.Offerings) > 0 || p.PriceBook == nil {
-		return len(p.Offerings) > 0
-	}
-	_, rated := charge.RatesOf(p.PriceBook.Rates)[source]
-	return rated
+	var l rerating.Layer
+	l.SetPrices(p.PriceBook, p.Scheduled)
+	return len(p.Offerings) > 0 || l.Rates(source)
 }
 
 // layer returns the prices as a layer that covers everything.
 func (p *Prices) layer() (*rerating.Layer, error) {
 	l := &rerating.Layer{Offerings: map[string]rerating.Offering{}}
-	if p.PriceBook != nil {
-		l.Book = &charge.PriceBook{Currency: p.PriceBook.Currency, Rates: charge.RatesOf(p.PriceBook.Rates)}
-	}
+	l.SetPrices(p.PriceBook, p.Scheduled)
 	for name, spec := range p.Offerings {
 		terms, err := objects.Terms(spec)
 		if err != nil {
@@ -138,6 +136,9 @@ func decodeStrict(object []byte, into any) error {
 		const whole = "a whole number without quotes, such as 400000"
 		want := map[reflect.Kind]string{reflect.String: "a quoted string", reflect.Int32: whole, reflect.Int64: whole, reflect.Slice: "a list", reflect.Bool: "true or false"}
 		return fmt.Errorf("%s must be %s; found %s", mismatch.Field, cmp.Or(want[mismatch.Type.Kind()], "a map"), mismatch.Value)
+	}
+	if invalid, ok := errors.AsType[*time.ParseError](err); ok {
+		return fmt.Errorf("%.60q must be a time with its zone, such as 2027-06-01T00:00:00Z", invalid.Value)
 	}
 	return errors.Join(append(unknown, err)...)
 }

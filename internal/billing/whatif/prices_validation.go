@@ -8,11 +8,14 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
@@ -21,6 +24,11 @@ import (
 var (
 	currencyCode = regexp.MustCompile(`^[A-Z]{3}$`)
 	plainDecimal = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?)?$`)
+)
+
+const (
+	maxScheduled   = 36
+	maxCustomRates = 1000
 )
 
 // YAML reads 300.000 as 300, although the dot may separate thousands, and 0300 as the octal
@@ -47,21 +55,74 @@ func (p *Prices) addPriceBook(object []byte) error {
 		return fmt.Errorf("spec.currency must be three capital letters, such as EUR, not %.60q", spec.Currency)
 	case spec.ValuationMode != v1alpha1.ValuationModeCurrency:
 		return fmt.Errorf("spec.valuationMode must be currency, not %.60q", spec.ValuationMode)
-	case spec.Rates == nil || *spec.Rates == v1alpha1.PriceRates{}:
-		return errors.New(`spec.rates must have a rate; use "0" to make usage free`)
 	}
-	given := objects.PriceBook(&book).Rates
-	for _, field := range pricing.Fields() {
-		if !plainDecimal.MatchString(given[field]) {
-			return fmt.Errorf(`spec.rates.%s must be a plain decimal such as "0.031", not %.60q`, field, given[field])
+	given := objects.PriceBook(&book)
+	if err := validateRates(book.Spec, given); err != nil {
+		return err
+	}
+	rounded, err := given.Validate()
+	if err != nil {
+		return fmt.Errorf("spec.%w", err)
+	}
+	timeline := given.Timeline()
+	if last := timeline[len(timeline)-1]; len(last.Rates) == 0 && len(last.Custom) == 0 {
+		return errors.New(noRate)
+	}
+	p.PriceBook = &timeline[0].Prices
+	for _, dated := range timeline[1:] {
+		p.Scheduled = append(p.Scheduled, rerating.DatedPrices(dated))
+	}
+	if p.warnings = describe("PriceBook", warning.Rates(given)); rounded != "" {
+		p.warnings = slices.Insert(p.warnings, 0, rounded)
+	}
+	return nil
+}
+
+const noRate = `spec.rates must have a rate, unless customRates or scheduled has one; use "0" to make usage free`
+
+// validateRates checks what [pricing.PriceBook.Validate] leaves to the CRD.
+func validateRates(spec v1alpha1.PriceBookSpec, given pricing.PriceBook) error {
+	if given.Rates == nil && len(given.Custom) == 0 && len(given.Scheduled) == 0 {
+		return errors.New(noRate)
+	}
+	if len(spec.Scheduled) > maxScheduled {
+		return fmt.Errorf("spec.scheduled has %d entries; keep at most %d", len(spec.Scheduled), maxScheduled)
+	}
+	if err := validateEntry("spec", given.Rates, spec.CustomRates); err != nil {
+		return err
+	}
+	for i, entry := range spec.Scheduled {
+		path := fmt.Sprintf("spec.scheduled[%d]", i)
+		if entry.From.IsZero() {
+			return fmt.Errorf("%s.from is required, such as 2027-06-01T00:00:00Z", path)
+		}
+		if err := validateEntry(path, given.Scheduled[i].Rates, entry.CustomRates); err != nil {
+			return err
 		}
 	}
-	rates, rounded, err := pricing.Parse(given)
-	if err != nil {
-		return fmt.Errorf("spec.rates: %w", err)
+	return nil
+}
+
+func validateEntry(path string, rates pricing.Rates, custom []v1alpha1.CustomRate) error {
+	for _, field := range pricing.Fields() {
+		if !plainDecimal.MatchString(rates[field]) {
+			return fmt.Errorf(`%s.rates.%s must be a plain decimal such as "0.031", not %.60q`, path, field, rates[field])
+		}
 	}
-	p.PriceBook = &pricing.Prices{Currency: book.Spec.Currency, Rates: rates}
-	p.warnings = slices.Concat(rounded, describe("PriceBook", warning.Rates(objects.PriceBook(&book))))
+	if _, _, err := pricing.Parse(rates); err != nil {
+		return fmt.Errorf("%s.rates: %w", path, err)
+	}
+	if len(custom) > maxCustomRates {
+		return fmt.Errorf("%s.customRates has %d entries; keep at most %d", path, len(custom), maxCustomRates)
+	}
+	for i, r := range custom {
+		switch class := string(r.Class); {
+		case r.Per != "" && r.Per != v1alpha1.RatePeriodHour && r.Per != v1alpha1.RatePeriodMonth:
+			return fmt.Errorf("%s.customRates[%d].per must be Hour or Month, not %.60q", path, i, r.Per)
+		case utf8.RuneCountInString(class) > meter.MaxClassRunes || strings.ContainsFunc(class, unicode.IsControl):
+			return fmt.Errorf("%s.customRates[%d].class must be at most %d printable characters, not %.60q", path, i, meter.MaxClassRunes, class)
+		}
+	}
 	return nil
 }
 
@@ -87,6 +148,7 @@ func (p *Prices) addOffering(object []byte) error {
 		return fmt.Errorf("spec.pricing of Offering %q: %w", name, err)
 	}
 	slices.SortFunc(terms.ResourcePricing, func(a, b v1alpha1.Meter) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(terms.CustomMeters, func(a, b v1alpha1.CustomMeterPricing) int { return cmp.Compare(a.Name, b.Name) })
 	p.Offerings[name] = terms
 	return nil
 }
@@ -96,16 +158,37 @@ func validatePricing(p v1alpha1.Pricing) error {
 		return fmt.Errorf("subscriptionFee.currency must be three capital letters, such as EUR, not %.60q", fee.Currency)
 	}
 	for i, declared := range p.ResourcePricing {
-		switch m := declared.Margins; {
-		case !meter.Known(meter.Name(declared.Name)):
-			return fmt.Errorf("resourcePricing[%d].name must be one of %v, not %.60q", i, meter.Sources(), declared.Name)
-		case m == nil:
-		case m.AbsoluteMicros != nil && m.FactorMilli != nil:
-			return fmt.Errorf("resourcePricing[%d].margins must have only one of absoluteMicros and factorMilli", i)
-		case *cmp.Or(m.AbsoluteMicros, m.FactorMilli, new(int64)) < 0:
-			return fmt.Errorf("resourcePricing[%d].margins must not be negative; for a discount of 10%%, use factorMilli: 900", i)
+		if !meter.Known(meter.Name(declared.Name)) {
+			return fmt.Errorf("resourcePricing[%d].name must be one of %v, not %.60q; list a CustomMeter in customMeters", i, meter.Sources(), declared.Name)
 		}
+		if err := validateMargins(declared.Margins); err != nil {
+			return fmt.Errorf("resourcePricing[%d].%w", i, err)
+		}
+	}
+	seen := map[meter.Name]bool{}
+	for i, declared := range p.CustomMeters {
+		name := meter.Name(declared.Name)
+		switch err := validateMargins(declared.Margins); {
+		case !name.Custom() || name != name.Meter():
+			return fmt.Errorf("customMeters[%d].name must be the name of a CustomMeter, without a class, not %.60q", i, name)
+		case seen[name]:
+			return fmt.Errorf("customMeters[%d] repeats %s; keep one", i, name)
+		case err != nil:
+			return fmt.Errorf("customMeters[%d].%w", i, err)
+		}
+		seen[name] = true
 	}
 	_, err := objects.Terms(p)
 	return err
+}
+
+func validateMargins(m *v1alpha1.Margins) error {
+	switch {
+	case m == nil:
+	case m.AbsoluteMicros != nil && m.FactorMilli != nil:
+		return errors.New("margins must have only one of absoluteMicros and factorMilli")
+	case *cmp.Or(m.AbsoluteMicros, m.FactorMilli, new(int64)) < 0:
+		return errors.New("margins must not be negative; for a discount of 10%, use factorMilli: 900")
+	}
+	return nil
 }

@@ -1,9 +1,11 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
@@ -16,8 +18,8 @@ import (
 
 // review returns the warnings that applying the file's objects would give. The newest of
 // the recorded PriceBooks stands in for the active one.
-func (p *Prices) review(recorded charge.PriceBooks) []string {
-	found, prices := slices.Clone(p.warnings), newestPrices(recorded)
+func (p *Prices) review(recorded charge.PriceBooks, catalog meter.Catalog) []string {
+	found, prices := slices.Concat(p.warnings, p.reviewMeters(catalog)), newestPrices(recorded)
 	if p.PriceBook != nil {
 		found = append(found, describe("PriceBook", warning.PricesProposed(prices, *p.PriceBook))...)
 		prices = *p.PriceBook
@@ -29,12 +31,39 @@ func (p *Prices) review(recorded charge.PriceBooks) []string {
 	return found
 }
 
+// reviewMeters warns about custom meters that are not recorded, and about monthly rates of counters.
+func (p *Prices) reviewMeters(catalog meter.Catalog) (found []string) {
+	check := func(object string, name meter.Name) {
+		if !catalog.Known(name) {
+			found = append(found, fmt.Sprintf("the %s names the meter %s, but no such CustomMeter is recorded, so it has no effect", object, name))
+		}
+	}
+	if p.PriceBook != nil {
+		rates := slices.Clone(p.PriceBook.Custom)
+		for _, dated := range p.Scheduled {
+			rates = append(rates, dated.Custom...)
+		}
+		for _, rate := range rates {
+			if check("PriceBook", rate.Meter); rate.PerMonth && catalog[rate.Meter].Kind == meter.Counter {
+				found = append(found, fmt.Sprintf("%s is a Counter, but per: Month divides its price by the hours of the month; remove per", rate.Meter))
+			}
+		}
+	}
+	for name, terms := range p.Offerings {
+		for _, m := range terms.CustomMeters {
+			check("Offering "+name, meter.Name(m.Name))
+		}
+	}
+	slices.Sort(found)
+	return slices.Compact(found)
+}
+
 func newestPrices(recorded charge.PriceBooks) pricing.Prices {
 	if len(recorded) == 0 {
 		return pricing.Prices{}
 	}
 	book := recorded[slices.Max(slices.Collect(maps.Keys(recorded)))]
-	prices := pricing.Prices{Currency: book.Currency, Rates: pricing.ParsedRates{}}
+	prices := pricing.Prices{Currency: book.Currency, Rates: pricing.ParsedRates{}, Custom: book.Custom}
 	for m, rate := range book.Rates {
 		field, _ := pricing.FieldOf(m)
 		prices.Rates[field] = rate
@@ -51,17 +80,17 @@ func describe(object string, found []warning.Warning) (lines []string) {
 
 // omissions warns about each rate, fee and meter that was charged and that the file's
 // objects lack. Call it after the charges have been read.
-func (in *inputs) omissions() (found []string) {
-	p := in.proposal
-	for _, o := range in.offerings {
+func (r *repricer) omissions() (found []string) {
+	p := r.proposal
+	for _, o := range r.offerings {
 		replacement, replaced := p.Offerings[o.name]
 		for source := range o.charged {
-			if p.Named != nil && !slices.Contains(p.Named, source) {
+			if p.Named != nil && !rerating.Covers(p.Named, source) {
 				continue
 			}
 			field, what := "subscriptionFee", "the fee"
 			if source != meter.Subscription {
-				field, what = "meter "+string(source), "that usage"
+				field, what = "meter "+string(source.Meter()), "that usage"
 			}
 			switch omitted := replaced && !rerating.Charges(replacement.Terms, source); {
 			case omitted && p.Named != nil:
@@ -69,16 +98,42 @@ func (in *inputs) omissions() (found []string) {
 			case omitted && p.Complete:
 				found = append(found, fmt.Sprintf("the Offering %s replaces all pricing and has no %s, so %s becomes free", o.name, field, what))
 			case omitted:
-				found = append(found, fmt.Sprintf("the Offering %s has no %s, so %s stays as it is; to refund it, use --meter %s", o.name, field, what, source))
+				found = append(found, fmt.Sprintf("the Offering %s has no %s, so %s stays as it is; to refund it, use --meter %s", o.name, field, what, source.Meter()))
 			}
-			switch omitted := p.Book != nil && source != meter.Subscription && !rerating.RateOf(*p.Book, source).Known; {
-			case omitted && p.Complete:
-				found = append(found, fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", meter.Lookup(source).Rate))
-			case omitted:
-				found = append(found, fmt.Sprintf("the PriceBook has no rate %s, so that rate stays as it is", meter.Lookup(source).Rate))
+			if p.Book != nil && source != meter.Subscription && r.lacksRate(source, r.selection.From) {
+				found = append(found, r.omittedRate(source))
 			}
 		}
 	}
 	slices.Sort(found)
 	return slices.Compact(found)
+}
+
+// lacksRate reports whether the proposal's PriceBook leaves a source without a new rate in an hour.
+func (r *repricer) lacksRate(source meter.Name, hour time.Time) bool {
+	book := r.proposal.BookAt(hour)
+	rate, rated := book.Custom.Lookup(source)
+	if !rated {
+		return !rerating.RateOf(*book, source).Known
+	}
+	if rate.Class == source.Class() || r.proposal.Complete || slices.Contains(r.proposal.Named, source) {
+		return false
+	}
+	for id := range r.customBooks[source] { // The rate of other classes does not replace its own.
+		if stored, _ := r.books[id].Custom.Lookup(source); stored.Class != "" {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *repricer) omittedRate(source meter.Name) string {
+	rate := cmp.Or(meter.Lookup(source).Rate, string(source))
+	if i := slices.IndexFunc(r.proposal.Later, func(b rerating.DatedBook) bool { return !r.lacksRate(source, b.From) }); i >= 0 {
+		rate += " before " + r.proposal.Later[i].From.UTC().Format(time.RFC3339)
+	}
+	if r.proposal.Complete {
+		return fmt.Sprintf("the PriceBook replaces all rates and has none for %s, so that usage becomes free", rate)
+	}
+	return fmt.Sprintf("the PriceBook has no rate %s, so that rate stays as it is", rate)
 }

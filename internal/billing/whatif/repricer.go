@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -33,7 +34,12 @@ type repricer struct {
 	settler          *report.Settler // Nil unless the result includes idle shares.
 	countsQuantities bool            // Any Subscription shares idle cost.
 
+	// countsBilled makes totals include the quantities of built-in meters. That is slower,
+	// and only re-ratings and monthly terms need them.
+	countsBilled bool
+
 	before, after *bill.Grouping
+	totals        totals
 	quantities    []postgres.ReratedQuantity
 	kept          keptHours
 
@@ -42,6 +48,9 @@ type repricer struct {
 	booksUsed map[int64]bool
 
 	newlyMetered map[time.Time]bool // The hours in which a fee-only Subscription gets a meter.
+
+	customBooks meterSet // Like booksUsed, for each source of a custom meter.
+	addedMeters meterSet // The hours in which a Subscription gets a measured custom meter.
 
 	usageCharged bool            // Repriced usage has stored amounts.
 	owners       []*subscription // Of the allocation that is being read.
@@ -71,7 +80,8 @@ func newRepricer(ctx context.Context, s *report.Snapshot, q Request, proposal *r
 	}
 	r := &repricer{
 		inputs: in, snapshot: s, before: bill.NewGrouping(q.By), after: bill.NewGrouping(q.By), selection: q.Period,
-		booksUsed: map[int64]bool{}, newlyMetered: map[time.Time]bool{},
+		booksUsed: map[int64]bool{}, newlyMetered: map[time.Time]bool{}, totals: totals{}, customBooks: meterSet{}, addedMeters: meterSet{},
+		countsBilled: in.monthly || slices.ContainsFunc(slices.Collect(maps.Values(q.Prices.Offerings)), hasMonthlyTerms),
 	}
 	// The quantities of the selected Subscriptions affect the shares of all others.
 	r.settler, err = s.NewSettler(ctx, in.uids, in.properties, sharing...)
@@ -101,6 +111,9 @@ func (r *repricer) run(ctx context.Context, p bill.Period, layers []*rerating.La
 		}
 	}
 	if r.usage, err = newUsageMatcher(ctx, r.snapshot, p, r.inputs); err != nil {
+		return err
+	}
+	if err := r.snapshot.RequireSeries(ctx, p, slices.Collect(maps.Keys(r.customMeters))); err != nil {
 		return err
 	}
 	for from := p.From; from.Before(p.To); {
@@ -175,17 +188,11 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the charges of %s: %w", p, err)
 	}
-	var allocations *postgres.AllocationReader
-	if q := r.usage.query; len(q.Meters) > 0 {
-		if allocations, err = postgres.OpenAllocations(ctx, r.snapshot.Tx, q, postgres.Hours{First: p.From, End: p.To}); err != nil {
-			return nil, err
-		}
-		defer func() { err = cmp.Or(err, allocations.Close()) }()
+	if err := r.priceHours(ctx, p, selected); err != nil {
+		return nil, err
 	}
-	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
-		if err := r.priceHour(allocations, start, selected); err != nil {
-			return nil, err
-		}
+	if err := r.repriceCustom(ctx, p, selected); err != nil {
+		return nil, err
 	}
 	for _, s := range selected {
 		if !s.reproduced() {
@@ -221,12 +228,34 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 		if sum.Amount > 0 && r.selects(p.From) {
 			stored.charged[sum.Source] = true
 		}
-		r.usageCharged = r.usageCharged || sum.Source != meter.Subscription && sum.Amount > 0 && hours.offering.repriceUsage
+		if origin(sum.Source) == builtIn {
+			r.usageCharged = r.usageCharged || sum.Amount > 0 && hours.offering.repriceUsage
+			if !r.countsBilled {
+				sum.Quantity = nil
+			}
+		}
 		sum.Source, sum.Currency = meter.Name(r.intern(string(sum.Source))), r.intern(sum.Currency)
 		sum.Details = *cmp.Or(c.Details, &charge.Details{})
 		return hours.version.subscription.addStored(hours, sum)
 	})
 	return skipped, err
+}
+
+// priceHours adds the fees and the charges of built-in meters.
+func (r *repricer) priceHours(ctx context.Context, p bill.Period, selected []*subscription) (err error) {
+	var allocations *postgres.AllocationReader
+	if q := r.usage.query; len(q.Meters) > 0 {
+		if allocations, err = postgres.OpenAllocations(ctx, r.snapshot.Tx, q, postgres.Hours{First: p.From, End: p.To}); err != nil {
+			return err
+		}
+		defer func() { err = cmp.Or(err, allocations.Close()) }()
+	}
+	for start := p.From; start.Before(p.To); start = start.Add(hour.Length) {
+		if err := r.priceHour(allocations, start, selected); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.Time, selected []*subscription) error {
@@ -249,6 +278,9 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 			if err := s.priceHour(&r.acc, start, at); err != nil {
 				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 			}
+		}
+		if s.noteCustom(); r.countsBilled {
+			s.countBilled(&r.acc)
 		}
 		if r.countsQuantities && s.offering.repriceUsage {
 			s.countQuantities(&r.acc)
@@ -295,7 +327,11 @@ func (r *repricer) selects(start time.Time) bool {
 
 func (r *repricer) addToResult(s *subscription, day time.Time) error {
 	r.quantities = append(r.quantities, s.pending...)
-	for _, l := range s.lines {
+	for i := range s.lines {
+		l := &s.lines[i]
+		if err := r.totals.add(l); err != nil {
+			return err
+		}
 		if l.stored == 0 && l.computed[proposed] == 0 {
 			continue
 		}

@@ -14,9 +14,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -32,7 +32,7 @@ const (
 type Correction struct {
 	ID           string
 	Month, Hours bill.Period
-	Meters       []meter.Name // Nil for all that Prices name.
+	Meters       []meter.Name // Nil for all that Prices name. A custom meter covers its classes.
 	Prices       Prices
 	Subscription string // As in a Request.
 }
@@ -45,6 +45,10 @@ type Corrected struct {
 	// Differences are those between the covered meters' amounts and their charges, for the
 	// whole month. The earlier re-ratings have booked a part of them.
 	Differences []settlement.Line
+
+	// QuantityChanges are the same for the quantities, and as cumulative. They omit those
+	// that stay as charged.
+	QuantityChanges []QuantityChange
 
 	// Idle is what the Correction adds to the idle shares of the selected Subscriptions,
 	// and Quantities what later settlements need to know of it.
@@ -73,7 +77,7 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 	if err != nil {
 		return Corrected{}, err
 	}
-	r.selection = c.Hours
+	r.selection, r.countsBilled = c.Hours, true
 	if err := r.cover(ctx, c, earlier); err != nil {
 		return Corrected{}, err
 	}
@@ -93,11 +97,12 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 	if err := r.countCluster(ctx, c.Month, layers); err != nil {
 		return Corrected{}, err
 	}
-	result := Corrected{Covered: layer.Covered, Quantities: r.quantities}
+	r.coverClasses(earlier)
+	result := Corrected{Covered: layer.Covered, Quantities: r.quantities, QuantityChanges: r.totals.quantityChanges()}
 	if result.Differences, err = r.differences(c.Month); err != nil {
 		return Corrected{}, err
 	}
-	result.Warnings = slices.Concat(c.Prices.review(r.books), r.omissions(), r.severalPrices(result.Differences), overlaps(layer, earlier), r.keptWarning())
+	result.Warnings = slices.Concat(c.Prices.review(r.books, r.catalog), r.omissions(), r.severalPrices(result.Differences), overlaps(layer, earlier), r.keptWarning())
 	if len(layer.Covered) == 0 {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("the file sets no price of a selected Subscription with final hours in %s; check --period", c.Hours))
 	}
@@ -110,10 +115,11 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 }
 
 // requireFinalUsage refuses to give a meter to a fee-only Subscription for provisional
-// allocations. Its hours become final without waiting for them.
+// allocations. Its hours become final without waiting for them. The same holds for adding a
+// custom meter to any Subscription.
 func (r *repricer) requireFinalUsage(ctx context.Context) error {
-	if len(r.newlyMetered) == 0 {
-		return nil
+	if err := r.requireSettled(ctx); err != nil || len(r.newlyMetered) == 0 {
+		return err
 	}
 	first, err := postgres.One[time.Time](ctx, r.snapshot.Tx, r.snapshot.Query("the provisional allocations", sqlFile("first_provisional"),
 		pgx.NamedArgs{"aggregation": r.snapshot.Aggregation, "hours": slices.Collect(maps.Keys(r.newlyMetered))}))
@@ -155,6 +161,10 @@ func earlierLayers(ctx context.Context, s *report.Snapshot, month bill.Period) (
 
 // cover sets which meters and hours of each Subscription the proposal applies to.
 func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.Layer) error {
+	selected, err := r.selectSources(c.Meters)
+	if err != nil {
+		return err
+	}
 	uids := make([]string, len(r.subscriptions))
 	for i, s := range r.subscriptions {
 		uids[i] = s.uid
@@ -174,8 +184,8 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 			continue
 		}
 		stack := rerating.StackOf(earlier, s.uid)
-		s.sources = slices.DeleteFunc(meter.Sources(), func(source meter.Name) bool {
-			return c.Meters != nil && !slices.Contains(c.Meters, source) || !slices.ContainsFunc(r.offeringsOf(s), func(o *storedOffering) bool {
+		s.sources = slices.DeleteFunc(slices.Clone(selected), func(source meter.Name) bool {
+			return !slices.ContainsFunc(r.offeringsOf(s), func(o *storedOffering) bool {
 				return r.proposal.Sets(source, o.name, o.terms, stack)
 			})
 		})
@@ -187,18 +197,51 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 	return nil
 }
 
+// selectSources returns the named sources in their usual order, or all for nil.
+func (r *repricer) selectSources(named []meter.Name) ([]meter.Name, error) {
+	if named == nil {
+		return r.catalog.Names(), nil
+	}
+	for _, source := range named {
+		if !r.catalog.Known(source) {
+			return nil, bill.Invalidf("invalid --meter %q: use any of %v", source, r.catalog.Names())
+		}
+	}
+	return slices.SortedFunc(slices.Values(named), meter.Compare), nil
+}
+
+// coverClasses adds each class of the covered custom meters that has, or had, an amount.
+// Adjustments are booked by class.
+func (r *repricer) coverClasses(earlier []*rerating.Layer) {
+	add := func(s *subscription, source meter.Name) {
+		if c := r.proposal.Covered[s.uid]; rerating.Covers(s.sources, source) && !slices.Contains(c.Meters, source) {
+			c.Meters = append(slices.Clip(c.Meters), source)
+			r.proposal.Covered[s.uid] = c
+		}
+	}
+	for _, k := range r.totals.keys() {
+		add(k.version.subscription, k.meter)
+	}
+	for _, s := range r.subscriptions {
+		for _, l := range earlier {
+			for _, source := range l.Covered[s.uid].Meters {
+				add(s, source)
+			}
+		}
+	}
+}
+
+// differences returns a line per Subscription, source and currency whose amount changes.
 func (r *repricer) differences(month bill.Period) ([]settlement.Line, error) {
-	diff, err := bill.NewDiff(r.before, r.after)
-	var lines []settlement.Line
-	for _, item := range diff.Items {
-		for _, currency := range slices.Sorted(maps.Keys(item.Delta)) {
-			lines = append(lines, settlement.Line{
-				Kind: statement.Rerate, UID: item.Keys[bill.BySubscription], Period: month.String(), Meter: meter.Name(item.Keys[bill.ByMeter]),
-				Currency: currency, Amount: money.Micros(item.Delta[currency]),
+	var lines [sides][]settlement.Line
+	for _, k := range r.totals.keys() {
+		for at, amount := range r.totals[k].amount {
+			lines[at] = append(lines[at], settlement.Line{
+				Kind: statement.Rerate, UID: k.version.subscription.uid, Period: month.String(), Meter: k.meter, Currency: k.currency, Amount: amount,
 			})
 		}
 	}
-	return lines, err
+	return settlement.Difference(lines[proposed], lines[original])
 }
 
 // overlaps warns about each earlier re-rating that covers some of the same charges.
@@ -215,13 +258,19 @@ func overlaps(layer *rerating.Layer, earlier []*rerating.Layer) (found []string)
 // hours, because that also undoes a change that was intended.
 func (r *repricer) severalPrices(changed []settlement.Line) (found []string) {
 	const advice = "; to keep a change that was intended, select other meters with --meter or fewer hours with --from and --to"
-	for _, m := range meter.Sources() {
-		rates := map[rerating.Rate]bool{}
-		for id := range r.booksUsed {
-			rates[rerating.RateOf(r.books[id], m)] = true
+	sources := map[meter.Name]bool{}
+	for _, l := range changed {
+		sources[l.Meter] = true
+	}
+	for _, m := range slices.SortedFunc(maps.Keys(sources), meter.Compare) {
+		used, rates := r.booksUsed, map[string]bool{}
+		if m.Custom() {
+			used = r.customBooks[m]
 		}
-		if r.proposal.Book != nil && rerating.RateOf(*r.proposal.Book, m).Known && len(rates) > 1 &&
-			slices.ContainsFunc(changed, func(l settlement.Line) bool { return l.Meter == m }) {
+		for id := range used {
+			rates[rateKey(new(r.books[id]), m)] = true
+		}
+		if len(rates) > 1 && r.hasOneRate(m) {
 			found = append(found, fmt.Sprintf("%s had %d rates in %s, and all are replaced%s", m, len(rates), r.selection, advice))
 		}
 	}
@@ -232,4 +281,19 @@ func (r *repricer) severalPrices(changed []settlement.Line) (found []string) {
 		}
 	}
 	return found
+}
+
+// hasOneRate reports whether the proposal has the same rate for a source in all selected hours.
+func (r *repricer) hasOneRate(source meter.Name) bool {
+	if r.proposal.Book == nil || r.lacksRate(source, r.selection.From) {
+		return false
+	}
+	first := rateKey(r.proposal.BookAt(r.selection.From), source)
+	return !slices.ContainsFunc(r.proposal.Later, func(b rerating.DatedBook) bool { return r.selects(b.From) && rateKey(&b.PriceBook, source) != first })
+}
+
+// rateKey returns equal strings for PriceBooks that price a source alike.
+func rateKey(book *charge.PriceBook, source meter.Name) string {
+	custom, rated := book.Custom.Lookup(source)
+	return fmt.Sprint(rerating.RateOf(*book, source), custom.Price, custom.PerMonth, rated)
 }

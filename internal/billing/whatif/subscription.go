@@ -34,6 +34,7 @@ type subscription struct {
 	key     string // Identifies the layers and the sources.
 	stored  []storedRange
 	lines   []line
+	custom  []customRange
 	pending []postgres.ReratedQuantity // Counted only for idle shares.
 
 	// The hour that is being repriced.
@@ -54,14 +55,13 @@ type storedRange struct {
 	feeCurrency string // Empty for usage.
 }
 
-// A line holds the stored and recomputed amounts of one version, meter and currency.
+// A line holds the stored and recomputed amounts of one version, source and currency.
 type line struct {
-	version  *version
-	meter    meter.Name
-	currency string
+	lineKey
 
 	stored   money.Micros
 	computed [sides]money.Micros
+	quantity [sides]big.Int // As stored, and at the proposed prices.
 }
 
 // line finds or adds a line. The pointer is valid until the next call.
@@ -71,14 +71,14 @@ func (s *subscription) line(v *version, source meter.Name, currency string) *lin
 			return l
 		}
 	}
-	s.lines = append(s.lines, line{version: v, meter: source, currency: currency})
+	s.lines = append(s.lines, line{lineKey: lineKey{v, source, currency}})
 	return &s.lines[len(s.lines)-1]
 }
 
 // enter prepares for the hours from a time to the next boundary of a layer.
 func (s *subscription) enter(from time.Time) {
 	s.from, s.key = from, fmt.Sprint(s.sources, s.stack.Key(from))
-	s.stored, s.lines, s.pending = s.stored[:0], s.lines[:0], s.pending[:0]
+	s.stored, s.lines, s.custom, s.pending = s.stored[:0], s.lines[:0], s.custom[:0], s.pending[:0]
 }
 
 // endedBy reports whether no charge is due from t on, unless it is a closing fee.
@@ -91,21 +91,33 @@ func (s *subscription) reproduced() bool {
 	return !slices.ContainsFunc(s.lines, func(l line) bool { return l.stored != l.computed[original] })
 }
 
-// keepUnreproduced resets the fee, the usage or both to the stored amounts if those are
-// not reproduced. It reports whether any of them is not zero.
+// origin returns the same name for the sources that are computed from the same data: the
+// fee, all built-in meters, or the classes of a custom meter.
+func origin(source meter.Name) meter.Name {
+	if source != meter.Subscription && meter.Known(source) {
+		return builtIn
+	}
+	return source.Meter()
+}
+
+const builtIn meter.Name = ""
+
+// keepUnreproduced resets each origin's sources to the stored amounts if any of them is not
+// reproduced. It reports whether any of those amounts is not zero.
 func (s *subscription) keepUnreproduced() (charged bool) {
-	differs := map[bool]bool{} // By whether it is the fee.
+	differs := map[meter.Name]bool{}
 	for _, l := range s.lines {
 		if l.stored != l.computed[original] {
-			differs[l.meter == meter.Subscription] = true
+			differs[origin(l.meter)] = true
 		}
 	}
 	for i := range s.lines {
-		if l := &s.lines[i]; differs[l.meter == meter.Subscription] {
+		if l := &s.lines[i]; differs[origin(l.meter)] {
 			l.computed[proposed], charged = l.stored, charged || l.stored != 0
+			l.quantity[proposed].Set(&l.quantity[original])
 		}
 	}
-	if differs[false] {
+	if differs[builtIn] {
 		s.pending = s.pending[:0]
 	}
 	return charged
@@ -114,9 +126,11 @@ func (s *subscription) keepUnreproduced() (charged bool) {
 // addStored adds a sum of final charges. If the proposal does not change their price,
 // the sum is also taken as the result at both the original and the proposed prices.
 func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
-	reprice := hours.offering.repriceUsage
+	reprice := hours.offering.reprices(sum.Source)
 	if sum.Source == meter.Subscription {
-		reprice, hours.feeCurrency = hours.offering.repriceFee, sum.Currency
+		hours.feeCurrency = sum.Currency
+	} else if sum.Quantity != nil {
+		s.addStoredQuantity(hours.version, sum, reprice)
 	}
 	if !slices.Contains(s.stored, hours) {
 		s.stored = append(s.stored, hours)

@@ -1,6 +1,6 @@
 // Package whatif computes what final charges would have been at other prices.
 //
-// It prices the stored allocations twice: at the proposed prices, and at the original
+// It prices the stored usage twice: at the proposed prices, and at the original
 // ones. An hour is repriced only if the original prices reproduce its stored charges.
 // Usage that was lost or arrived late therefore never shows as a price difference.
 package whatif
@@ -11,7 +11,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 )
 
@@ -34,7 +33,7 @@ type Result struct {
 
 // Compute reprices the final charges of a period. It only reads. It returns a
 // *bill.InputError for an unknown Offering, and a *bill.RefusalError if the charges
-// or the allocations that it needs are no longer stored.
+// or the usage that it needs are no longer stored.
 func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error) {
 	if err := s.RequireRetained(ctx, q.Period); err != nil {
 		return Result{}, err
@@ -52,8 +51,9 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 	if err != nil {
 		return Result{}, err
 	}
+	sources := r.catalog.Names()
 	for _, sub := range r.subscriptions {
-		sub.sources = meter.Sources()
+		sub.sources = sources
 	}
 	var warnings []string
 	if r.settler != nil && !q.Period.IsMonth() {
@@ -68,5 +68,5 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 		}
 	}
 	diff, err := bill.NewDiff(r.before, r.after)
-	return Result{Diff: diff, Warnings: slices.Concat(q.Prices.review(r.books), r.omissions(), r.keptWarning(), warnings)}, err
+	return Result{Diff: diff, Warnings: slices.Concat(q.Prices.review(r.books, r.catalog), r.omissions(), r.keptWarning(), warnings)}, err
 }

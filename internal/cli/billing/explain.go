@@ -2,6 +2,7 @@ package billing
 
 import (
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,9 +14,10 @@ import (
 
 func newExplainCommand(o *options) *cobra.Command {
 	return &cobra.Command{
-		Use:   "explain SUBSCRIPTION PERIOD [METER]",
+		Use:   "explain SUBSCRIPTION PERIOD [METER[/CLASS]]",
 		Short: "Show how the charges of a Subscription were computed",
 		Long: `List the charges of a Subscription. For an hour, also show how each was computed.
+A custom meter without a class selects all of its classes.
 
 Unless all namespaces are selected, the output omits PriceBook rates, margins, cluster
 totals and the names of workloads in other namespaces.`,
@@ -54,8 +56,8 @@ func parseExplainArgs(args []string, now time.Time) (q explain.Request, err erro
 		return q, err
 	}
 	if len(args) > 2 {
-		if q.Meter = meter.Name(args[2]); !meter.Known(q.Meter) {
-			return q, bill.Invalidf("invalid meter %q: use one of %v", q.Meter, meter.Sources())
+		if q.Meter = meter.Name(args[2]); !q.Meter.Valid() {
+			return q, bill.Invalidf("invalid meter %q: use one of %v, a CustomMeter or METER/CLASS", q.Meter, meter.Sources())
 		}
 	}
 	q.Period, err = bill.ParsePeriod(args[1], now)
@@ -63,10 +65,11 @@ func parseExplainArgs(args []string, now time.Time) (q explain.Request, err erro
 }
 
 func writeChargesCSV(w *csvWriter, r explain.Report) {
-	w.row("hour", "meter", "currency", "amount", "final")
+	record := classColumn(w, slices.ContainsFunc(r.Charges, func(c explain.Charge) bool { return c.Class != "" }))
+	record("class", "hour", "meter", "currency", "amount", "final")
 	for _, c := range r.Charges {
 		for _, currency := range bill.Currencies(c.Amount) {
-			w.row(c.Hour.Format(time.RFC3339), c.Meter, currency, c.Amount[currency], c.Final)
+			record(c.Class, c.Hour.Format(time.RFC3339), c.Meter, currency, c.Amount[currency], c.Final)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
@@ -89,7 +90,7 @@ func writeChargesBy(w io.Writer, r explain.Report, heading, layout string) {
 }
 
 func writeSteps(w io.Writer, c explain.Charge) {
-	fmt.Fprintf(w, "%s of %s: %s\n", c.Meter, plugin.Printable(c.Steps.Offering), unroundedSums(c.Amount))
+	fmt.Fprintf(w, "%s of %s: %s\n", plugin.Printable(c.Source()), plugin.Printable(c.Steps.Offering), unroundedSums(c.Amount))
 	if fee := c.Steps.Fee; fee != nil {
 		fmt.Fprintf(w, "%s per %s, aligned to %s. Periods charged in this hour: %s.\n", unrounded(c.UnitPrice, c.Currency), fee.Period, fee.Alignment, c.Quantity)
 		if fee.ProratedSeconds > 0 {
@@ -99,8 +100,10 @@ func writeSteps(w io.Writer, c explain.Charge) {
 			fmt.Fprintln(w, "This last period was charged in advance, after the Subscription was deleted.")
 		}
 	}
-	if c.Steps.Usage != nil {
-		writeUsage(w, c.Steps.Usage)
+	if u := c.Steps.Usage; u != nil && u.Custom != nil {
+		writeCustomUsage(w, c)
+	} else if u != nil {
+		writeUsage(w, u)
 	}
 	switch {
 	case c.Steps.Reproduced:
@@ -139,15 +142,46 @@ func writeUsage(w io.Writer, u *explain.Usage) {
 	if byRequest {
 		fmt.Fprintf(w, "Basis: %s. The usage counts where no request was recorded (-).\n", u.Basis)
 	}
-	switch m := u.Margin; {
+	writeMargin(w, u.Margin)
+	if c := u.Cluster; c != nil {
+		fmt.Fprintf(w, "Cluster: %s measured, %s selected by no Subscription, %s without a rate.\n", c.Measured, c.Unclaimed, c.Unrated)
+	}
+}
+
+func writeCustomUsage(w io.Writer, c explain.Charge) {
+	u, steps, currency := c.Steps.Usage, c.Steps.Usage.Custom, *cmp.Or(c.Currency, new(""))
+	t := newTable("WORKLOAD", "FROM", "SECONDS", "VALUE", "QUANTITY", "AMOUNT")
+	for _, a := range u.Allocations {
+		t.row(cmp.Or(a.Workload, new("(other namespace)")), a.From.Format(time.TimeOnly), a.BillableSeconds, number(a.Value), number(a.Quantity), unrounded(&a.Amount, a.Currency))
+	}
+	t.write(w)
+	if more := u.AllocationCount - len(u.Allocations); more > 0 {
+		fmt.Fprintf(w, "... and %d more\n", more)
+	}
+	formula := "the value times its seconds / 3600"
+	if minutes := steps.ActiveMinutes; minutes != nil && steps.Type == meter.Gauge {
+		formula = fmt.Sprintf("the sum of %d active minutes / 60 / %s", *minutes, cmp.Or(steps.Divisor, "1"))
+	} else if minutes != nil {
+		formula = fmt.Sprintf("the increase in %d active minutes / %s", *minutes, cmp.Or(steps.Divisor, "1"))
+	}
+	fmt.Fprintf(w, "Quantity: %s %s, %s.\n", c.Quantity, plugin.Printable(steps.Unit), formula)
+	if steps.Rate != "" {
+		fmt.Fprintf(w, "Rate: %s %s.\n", steps.Rate, currency)
+	}
+	writeMargin(w, u.Margin)
+	if steps.MonthHours > 0 {
+		fmt.Fprintf(w, "The price is per month, and is divided by its %d hours.\n", steps.MonthHours)
+	}
+	fmt.Fprintf(w, "Unit price: %s %s. The exact amount of %s is rounded down once.\n", c.ExactPrice, currency, steps.Exact)
+}
+
+func writeMargin(w io.Writer, m *explain.Margin) {
+	switch {
 	case m == nil:
 	case m.Absolute != nil:
 		fmt.Fprintf(w, "Margin: the rate plus %s.\n", m.Absolute.Decimal())
 	case m.FactorMilli != nil:
 		fmt.Fprintf(w, "Margin: the rate times %d.%03d.\n", *m.FactorMilli/1000, *m.FactorMilli%1000)
-	}
-	if c := u.Cluster; c != nil {
-		fmt.Fprintf(w, "Cluster: %s measured, %s selected by no Subscription, %s without a rate.\n", c.Measured, c.Unclaimed, c.Unrated)
 	}
 }
 

@@ -50,7 +50,7 @@ earlier re-ratings. Idle shares follow. Undo it with adjust --reverse.`,
 	flags.StringVar(&period, "period", "", "The `MONTH` to reprice, such as 2027-01 or last-month")
 	flags.StringVarP(&file, "filename", "f", "", "The `FILE` with a PriceBook and/or Offerings, or - for standard input")
 	flags.StringVar(&q.Subscription, "subscription", "", "Only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
-	flags.StringSliceVar(&q.Meters, "meter", nil, "Only these `METERS`, such as "+string(meter.Example)+", or subscription for the fee")
+	flags.StringSliceVar(&q.Meters, "meter", nil, "Only these `METERS`, such as "+string(meter.Example)+", storage, storage/ssd for one class, or subscription for the fee")
 	flags.StringVar(&from, "from", "", "Start with this `DAY` or hour of the month, such as 2027-01-10T09")
 	flags.StringVar(&to, "to", "", "End before this `DAY` or hour")
 	_ = cmd.MarkFlagRequired("period")

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,7 +13,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 func newUnbilledCommand(o *options) *cobra.Command {
@@ -19,8 +20,8 @@ func newUnbilledCommand(o *options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unbilled",
 		Short: "List the usage that no Subscription pays for, or that several do",
-		Long: `Match the stored usage of a period with all Subscriptions, and list by namespace and
-meter what is not billed exactly once, why, and what it costs at each hour's rates.
+		Long: `Match the stored usage of a period with all Subscriptions, and list by namespace, meter
+and class what is not billed exactly once, why, and what it costs at each hour's rates.
 Hours that cannot be checked are named in warnings. -n selects the workloads' namespaces.`,
 		Example: `  kubectl finops unbilled --database --period last-month
   kubectl finops unbilled --database --period 2027-01-15 -n payments -o csv`,
@@ -43,7 +44,7 @@ Hours that cannot be checked are named in warnings. -n selects the workloads' na
 				return err
 			}
 			for _, gap := range r.Gaps {
-				o.warnf("%s (%s): %s", gap.Reason, gap.Period, gap.Message)
+				o.warnf("%s (%s): %s", gap.Reason, strings.TrimPrefix(fmt.Sprintf("%s, %s", gap.Meter, gap.Period), ", "), gap.Message)
 			}
 			for _, namespace := range r.Unused {
 				o.warnf("namespace %q has no workload in the checked hours", namespace)
@@ -65,7 +66,7 @@ func writeUnbilled(w io.Writer, r unbilled.Report) {
 	if len(r.Items) > 0 {
 		t := newTable("NAMESPACE", "METER", "REASON", "QUANTITY", "COST", "SUBSCRIPTIONS")
 		for _, i := range r.Items {
-			t.row(i.Namespace, i.Meter, i.Reason, quantity(i.Quantity), i.Cost, i.Names(namesShown))
+			t.row(i.Where(), i.Source(), i.Reason, quantity(i.Quantity), i.Cost, i.Names(namesShown))
 		}
 		t.write(w)
 		fmt.Fprintln(w)
@@ -73,7 +74,7 @@ func writeUnbilled(w io.Writer, r unbilled.Report) {
 	if len(r.Meters) > 0 {
 		t := newTable("METER", "UNIT", "MEASURED", "UNCLAIMED", "COST", "NO RATE", "BILLED TWICE", "COST")
 		for _, m := range r.Meters {
-			t.row(m.Meter, meter.Lookup(m.Meter).DisplayUnit, quantity(m.Measured), quantity(m.Unclaimed.Quantity), m.Unclaimed.Cost,
+			t.row(m.Meter.WithClass(m.Class), m.Unit, quantity(m.Measured), quantity(m.Unclaimed.Quantity), m.Unclaimed.Cost,
 				quantity(m.Unrated.Quantity), quantity(m.BilledTwice.Quantity), m.BilledTwice.Cost)
 		}
 		t.write(w)
@@ -85,10 +86,11 @@ func writeUnbilled(w io.Writer, r unbilled.Report) {
 // writeUnbilledRecords writes a record per item and currency. An item has its quantity in
 // the first only, so that the column adds up. A gap is a record without a quantity.
 func writeUnbilledRecords(w *csvWriter, r unbilled.Report) {
-	w.row("namespace", "meter", "reason", "from", "to", "quantity", "currency", "cost", "subscriptions")
+	record := classColumn(w, slices.ContainsFunc(r.Meters, func(m unbilled.Total) bool { return m.Class != "" }))
+	record("class", "namespace", "meter", "reason", "from", "to", "quantity", "currency", "cost", "subscriptions")
 	for _, i := range r.Items {
 		row := func(quantity, currency, cost string) {
-			w.row(i.Namespace, i.Meter, i.Reason, i.From.Format(time.RFC3339), i.To.Format(time.RFC3339), number(quantity), currency, number(cost), i.Names(math.MaxInt))
+			record(i.Class, i.Namespace, i.Meter, i.Reason, i.From.Format(time.RFC3339), i.To.Format(time.RFC3339), number(quantity), currency, number(cost), i.Names(math.MaxInt))
 		}
 		quantity := i.Quantity
 		if len(i.Cost) == 0 {
@@ -100,6 +102,16 @@ func writeUnbilledRecords(w *csvWriter, r unbilled.Report) {
 		}
 	}
 	for _, gap := range r.Gaps {
-		w.row("", "", gap.Reason, gap.From.Format(time.RFC3339), gap.To.Format(time.RFC3339), "", "", "", "")
+		record("", "", gap.Meter, gap.Reason, gap.From.Format(time.RFC3339), gap.To.Format(time.RFC3339), "", "", "", "")
+	}
+}
+
+// classColumn returns a function that writes a record, with the class last if shown is true.
+func classColumn(w *csvWriter, shown bool) func(class string, cells ...any) {
+	return func(class string, cells ...any) {
+		if shown {
+			cells = append(cells, class)
+		}
+		w.row(cells...)
 	}
 }

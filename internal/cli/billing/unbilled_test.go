@@ -78,7 +78,7 @@ typo,pvGbHour,NoSubscription,00,01,10,EUR,0.100000,
 
 	out = runPlugin(t, db.DSN, "unbilled", "--period", "last-month", "-n", "payments,acmee", "-ojson").wantCode(t, 0)
 	r := decodeJSON[unbilled.Report](t, out.stdout)
-	wantEqual(t, "3 [{cpuHour 6 {0 map[]} {0 map[]} {3 map[EUR:50000 JPY:16000000]}} {pvGbHour 30 {0 map[]} {10 map[]} {0 map[]}}]", fmt.Sprint(r.Hours, r.Meters))
+	wantEqual(t, "3 [{cpuHour   6 {0 map[]} {0 map[]} {3 map[EUR:50000 JPY:16000000]}} {pvGbHour   30 {0 map[]} {10 map[]} {0 map[]}}]", fmt.Sprint(r.Hours, r.Meters))
 	wantTexts(t, out.stderr, `namespace "acmee" has no workload`)
 
 	wantTexts(t, runPlugin(t, db.DSN, "unbilled", "--period", "2027-01").wantCode(t, 0).stdout, "acme/plan, umbrella/plan", "Checked 3 of the 744 hours")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	verification "github.com/provider-finops/provider-finops/internal/billing/verify"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -85,8 +86,9 @@ var explainUsage = `provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]
 Shows how a charge was computed. PERIOD is a month (2026-04), a day (2026-04-01)
 or an hour (2026-04-01T10), in UTC. For a month or day, lists the hourly charges
 and their totals. For an hour, shows the fee's tick boundaries and the quantity,
-rate, PriceBook and margin of each allocation.
-SOURCE is ` + meter.Join(meter.Sources(), "or") + `.
+rate, PriceBook and margin of each allocation, series or declared value.
+SOURCE is ` + meter.Join(meter.Sources(), "or") + `,
+or a CustomMeter, optionally as METER/CLASS.
 
 Reads the same variables as verify.
 
@@ -115,7 +117,11 @@ func explain(ctx context.Context, args []string, getenv func(string) string, std
 	}
 
 	q := audit.ExplainRequest{Subscription: set.Arg(0), Period: period, Source: source}
-	if err := audit.Explain(ctx, settings, q, stdout); err != nil {
+	err = audit.Explain(ctx, settings, q, stdout)
+	if invalid, ok := errors.AsType[*bill.InputError](err); ok {
+		return exitUsage(stderr, invalid)
+	}
+	if err != nil {
 		return exitFailure(stderr, err)
 	}
 	return 0

@@ -23,7 +23,7 @@ func TestCommands(t *testing.T) {
 		"NoHour":             {"An empty range must not pass verification.", []string{"verify", "--from", "2026-05", "--to", "2026-04"}, database, 2, `cannot verify from "2026-05" to "2026-04"`},
 		"TooMany":            {"Extra arguments are rejected.", []string{"verify", "2026-04"}, database, 2, "verify takes 0 arguments after its flags, got 1"},
 		"MissingPeriod":      {"The period is required.", []string{"explain", "acme/web"}, database, 2, "explain takes 2 to 3 arguments after its flags, got 1: provider-finops explain NAMESPACE/NAME|UID PERIOD [SOURCE]\n"},
-		"WrongSource":        {"There is no such meter.", []string{"explain", "acme/web", "2026-04", "egress"}, database, 2, `cannot explain "egress"`},
+		"WrongSource":        {"There is no such meter.", []string{"explain", "acme/web", "2026-04", "egressGb"}, database, 2, `cannot explain "egressGb"`},
 		"VerifyUnreachable":  {"A connection error must not pass verification.", []string{"verify"}, database, 1, "cannot"},
 		"ExplainUnreachable": {"A connection error fails the command.", []string{"explain", "acme/web", "2026-04"}, database, 1, "cannot"},
 	}

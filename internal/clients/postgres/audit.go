@@ -83,7 +83,7 @@ func OfferingVersions(ctx context.Context, db DB, clusterID string, ids []int64)
 }
 
 // A RecordedCharge is a stored Charge. Its details stay JSON, which hides those of the
-// row, so that an audit can show them as they are stored.
+// row, so that an audit can show them as they are stored. An ExactPrice of NULL is zero.
 type RecordedCharge struct {
 	Charge
 

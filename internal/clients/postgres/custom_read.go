@@ -40,9 +40,15 @@ type MeterHour struct {
 	Doubt     collection.Doubt
 	BookID    int64 // Zero without a PriceBook.
 	VersionID int64 // Of the CustomMeter.
+	RowCount  int64
 	Attempts  int64
 	LastError string
 	UpdatedAt time.Time
+}
+
+// Settled reports whether the hour's usage can no longer change.
+func (h MeterHour) Settled() bool {
+	return h.State == collection.Final || h.State == collection.Empty || h.Doubt == collection.Missed
 }
 
 // MeterHours returns the ledger's records by meter and hour.

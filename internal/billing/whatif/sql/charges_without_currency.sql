@@ -2,7 +2,7 @@
 -- takes the one that was assumed when its month was closed.
 SELECT c.subscription_version_id, c.offering_version_id, c.charge_source AS source, coalesce(p.assumed_currency, 'XXX') AS currency,
        date_part('epoch', c.window_start)::bigint AS first, date_part('epoch', c.window_start)::bigint AS last,
-       c.amount_micros AS amount, c.details
+       c.amount_micros AS amount, c.quantity, c.details
   FROM subscription_charges AS c
   LEFT JOIN billing_cutoffs AS b
     ON b.cluster_id = c.cluster_id AND b.subscription_uid = c.subscription_uid AND c.window_start BETWEEN b.first_hour AND b.last_hour

@@ -3,6 +3,7 @@ package charge
 import (
 	"math/big"
 	"slices"
+	"time"
 )
 
 // A LeakReason says why usage is not charged exactly once.
@@ -11,6 +12,7 @@ type LeakReason string
 // The reasons.
 const (
 	NoSubscription LeakReason = "NoSubscription" // No active Subscription selects it.
+	NoNamespace    LeakReason = "NoNamespace"    // It is a series without the label namespace.
 	NoMeter        LeakReason = "NoMeter"        // The Offerings of those that do lack the meter.
 	NoRequest      LeakReason = "NoRequest"      // They charge by request, and it has none.
 	NoRate         LeakReason = "NoRate"         // It has no PriceBook, or that has no rate.
@@ -18,7 +20,7 @@ const (
 )
 
 // Unclaimed reports whether the usage is charged to no Subscription, whatever the rates.
-func (r LeakReason) Unclaimed() bool { return r == NoSubscription || r == NoMeter || r == NoRequest }
+func (r LeakReason) Unclaimed() bool { return r != NoRate && r != BilledTwice }
 
 // A Leak is a quantity of one meter that is not charged exactly once. For unclaimed usage
 // it is the measured quantity. Otherwise it is on the Offerings' basis: what would be
@@ -27,6 +29,8 @@ type Leak struct {
 	Reason   LeakReason `json:"reason"`
 	BookID   int64      `json:"pricebookId"` // Zero without a PriceBook.
 	Quantity *big.Rat   `json:"quantity"`
+
+	Month time.Time `json:"-"` // That of the Selection.
 }
 
 // A Selection is usage that the same Subscriptions select for all of its duration. It
@@ -37,6 +41,10 @@ type Selection struct {
 
 	Requested *big.Rat // Needed only if a payer has another basis than the usage.
 	Payers    []Meters // The meters of each Subscription.
+
+	// These are set only for a custom meter, whose price can depend on the month.
+	Month       time.Time
+	NoNamespace bool
 }
 
 // Leak returns false if the usage is charged exactly once, or there is nothing to charge.
@@ -46,7 +54,7 @@ func (s Selection) Leak(books PriceBooks) (leak Leak, involved []int, found bool
 	sum, largest := new(big.Rat), new(big.Rat)
 	for i, meters := range s.Payers {
 		all = append(all, i)
-		if !slices.ContainsFunc(meters, func(m Meter) bool { return m.Name == s.Meter }) {
+		if !slices.ContainsFunc(meters, func(m Meter) bool { return m.Name.Covers(s.Meter) }) {
 			continue
 		}
 		metering = append(metering, i)
@@ -63,8 +71,10 @@ func (s Selection) Leak(books PriceBooks) (leak Leak, involved []int, found bool
 		}
 	}
 
-	leak = Leak{BookID: s.BookID, Quantity: s.Quantity}
+	leak = Leak{BookID: s.BookID, Quantity: s.Quantity, Month: s.Month}
 	switch {
+	case s.NoNamespace:
+		leak.Reason = NoNamespace
 	case len(all) == 0:
 		leak.Reason = NoSubscription
 	case len(metering) == 0:
@@ -79,13 +89,13 @@ func (s Selection) Leak(books PriceBooks) (leak Leak, involved []int, found bool
 	return leak, involved, leak.Quantity.Sign() > 0
 }
 
-// Leaks holds one entry per reason and PriceBook.
+// Leaks holds one entry per reason, PriceBook and month.
 type Leaks []Leak
 
 // With adds a leak to ls and returns the result, as append does.
 func (ls Leaks) With(leak Leak) Leaks {
 	for _, l := range ls {
-		if l.Reason == leak.Reason && l.BookID == leak.BookID {
+		if l.Reason == leak.Reason && l.BookID == leak.BookID && l.Month.Equal(leak.Month) {
 			l.Quantity.Add(l.Quantity, leak.Quantity)
 			return ls
 		}

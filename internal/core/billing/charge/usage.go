@@ -57,7 +57,11 @@ type PriceBook struct {
 type PriceBooks map[int64]PriceBook
 
 func (p PriceBooks) rated(u Usage) bool {
-	_, rated := p[u.BookID].Rates[u.Meter]
+	book := p[u.BookID]
+	_, rated := book.Rates[u.Meter]
+	if !rated {
+		_, rated = book.Custom.Lookup(u.Meter)
+	}
 	return rated
 }
 

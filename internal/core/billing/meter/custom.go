@@ -1,8 +1,11 @@
 package meter
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // The limits of custom meters.
@@ -42,6 +45,14 @@ func (n Name) Custom() bool {
 	return !Known(n.Meter()) && customName.MatchString(string(n.Meter()))
 }
 
+// Valid reports whether n has the form of a source: the fee, a built-in meter, or a custom
+// one with or without a class.
+func (n Name) Valid() bool {
+	class := n.Class()
+	return Known(n) || n.Custom() && n.Meter().WithClass(class) == n &&
+		utf8.ValidString(class) && utf8.RuneCountInString(class) <= MaxClassRunes && !strings.ContainsRune(class, 0)
+}
+
 // Covers reports whether source is n or, if n has no class, one of its classes.
 func (n Name) Covers(source Name) bool { return n == source || n == source.Meter() }
 
@@ -71,6 +82,9 @@ func (c Catalog) Known(source Name) bool {
 	_, custom := c[source.Meter()]
 	return custom || Known(source)
 }
+
+// Names returns [Sources], followed by the custom meters in alphabetical order.
+func (c Catalog) Names() []Name { return append(Sources(), slices.Sorted(maps.Keys(c))...) }
 
 // Lookup is like the function [Lookup], and also describes the sources of custom meters.
 func (c Catalog) Lookup(source Name) Definition {

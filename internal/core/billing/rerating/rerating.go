@@ -9,6 +9,7 @@ import (
 	"iter"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 type Layer struct {
 	ID        string
 	Book      *charge.PriceBook   // Nil replaces no rate.
+	Later     []DatedBook         // Oldest first.
 	Offerings map[string]Offering // By NAMESPACE/NAME.
 
 	// From is the first hour. Covered is keyed by Subscription uid; nil covers everything.
@@ -43,11 +45,11 @@ type Offering struct {
 // A Coverage is the part of one Subscription's charges that a layer applies to.
 type Coverage struct {
 	End    time.Time    `json:"end"`    // The end of the last hour that was final.
-	Meters []meter.Name `json:"meters"` // Those that it reprices, including the fee. Nil means all.
+	Meters []meter.Name `json:"meters"` // Those that it reprices, including the fee and classes. Nil means all.
 }
 
 func (c Coverage) has(source meter.Name) bool {
-	return c.Meters == nil || slices.Contains(c.Meters, source)
+	return c.Meters == nil || intersects(c.Meters, source)
 }
 
 // A Rate is a PriceBook's price of one unit, before the margin.
@@ -74,7 +76,7 @@ func (l *Layer) Sets(source meter.Name, offering string, stored charge.Terms, ea
 	charged := meterOf(stored, source) != nil || slices.ContainsFunc(earlier, func(e entry) bool {
 		return meterOf(e.Offerings[offering].Terms, source) != nil
 	})
-	if _, rated := l.rate(source); rated && (charged || meterOf(o.Terms, source) != nil) {
+	if (l.Rates(source) || l.Complete && l.Book != nil) && (charged || meterOf(o.Terms, source) != nil) {
 		return true
 	}
 	if !replaced {
@@ -111,17 +113,17 @@ func (l *Layer) Reprices(source meter.Name) bool {
 	return l.Covered == nil
 }
 
-func (l *Layer) rate(m meter.Name) (rate Rate, replaced bool) {
+func (l *Layer) rate(hour time.Time, m meter.Name) (rate Rate, replaced bool) {
 	if l.Book == nil {
 		return Rate{}, false
 	}
-	rate = RateOf(*l.Book, m)
+	rate = RateOf(*l.BookAt(hour), m)
 	return rate, rate.Known || l.Complete
 }
 
 // replaces reports whether the layer's o replaces the terms of a source.
 func (l *Layer) replaces(o Offering, source meter.Name) bool {
-	return l.Complete || slices.Contains(l.Named, source) || Charges(o.Terms, source)
+	return l.Complete || intersects(l.Named, source) || Charges(o.Terms, source)
 }
 
 // Charges reports whether terms have a fee or meter.
@@ -130,8 +132,10 @@ func Charges(terms charge.Terms, source meter.Name) bool {
 }
 
 func meterOf(terms charge.Terms, name meter.Name) *charge.Meter {
-	if i := slices.IndexFunc(terms.Meters, func(m charge.Meter) bool { return m.Name == name }); i >= 0 {
-		return &terms.Meters[i]
+	for _, meters := range []charge.Meters{terms.Meters, terms.Custom} {
+		if i := slices.IndexFunc(meters, func(m charge.Meter) bool { return m.Name.Covers(name) }); i >= 0 {
+			return &meters[i]
+		}
 	}
 	return nil
 }
@@ -164,7 +168,7 @@ func StackOf(layers []*Layer, uid string) Stack {
 func (s Stack) at(hour time.Time, source meter.Name) iter.Seq[*Layer] {
 	return func(yield func(*Layer) bool) {
 		for _, e := range slices.Backward(s) {
-			selected := len(e.Named) == 0 || slices.Contains(e.Named, source)
+			selected := len(e.Named) == 0 || Covers(e.Named, source)
 			if selected && e.covers(hour) && (!yield(e.Layer) || e.Complete) {
 				return
 			}
@@ -191,7 +195,7 @@ func (s Stack) Newest(source meter.Name) *Layer {
 // Rate returns the rate that replaces the PriceBook's in an hour, or false if none does.
 func (s Stack) Rate(hour time.Time, m meter.Name) (Rate, bool) {
 	for l := range s.at(hour, m) {
-		if rate, replaced := l.rate(m); replaced {
+		if rate, replaced := l.rate(hour, m); replaced {
 			return rate, true
 		}
 	}
@@ -209,17 +213,14 @@ func (s Stack) SharesIdle(hour time.Time, m meter.Name, offering string, stored 
 	return stored
 }
 
-// Terms returns the fee and meters of an Offering in an hour. Only sources are replaced.
+// Terms returns the fee and built-in meters of an Offering in an hour. Only sources are replaced.
 // The meters are in the order of [meter.Sources].
 func (s Stack) Terms(hour time.Time, sources []meter.Name, offering string, stored charge.Terms) charge.Terms {
 	terms := charge.Terms{ShareIdle: stored.ShareIdle}
 	for _, source := range meter.Sources() {
 		from := stored
-		for l := range s.at(hour, source) {
-			if o, replaced := l.Offerings[offering]; replaced && l.replaces(o, source) && slices.Contains(sources, source) {
-				from = o.Terms
-				break
-			}
+		if slices.Contains(sources, source) {
+			from = s.termsOf(hour, source, offering, stored)
 		}
 		if source == meter.Subscription {
 			terms.Fee, terms.FeeCurrency = from.Fee, from.FeeCurrency
@@ -231,6 +232,16 @@ func (s Stack) Terms(hour time.Time, sources []meter.Name, offering string, stor
 		}
 	}
 	return terms
+}
+
+// termsOf returns the terms that decide on a source in an hour.
+func (s Stack) termsOf(hour time.Time, source meter.Name, offering string, stored charge.Terms) charge.Terms {
+	for l := range s.at(hour, source) {
+		if o, replaced := l.Offerings[offering]; replaced && l.replaces(o, source) {
+			return o.Terms
+		}
+	}
+	return stored
 }
 
 // feeCurrency returns the last currency that a layer gave the fee of an hour, or "".
@@ -248,7 +259,7 @@ func (s Stack) Key(hour time.Time) string {
 	var key strings.Builder
 	for _, e := range s {
 		if e.covers(hour) {
-			key.WriteString("\n" + e.ID)
+			key.WriteString("\n" + e.ID + " " + strconv.Itoa(e.changesBy(hour)))
 			for _, m := range e.Meters {
 				key.WriteString(" " + string(m))
 			}
@@ -257,11 +268,15 @@ func (s Stack) Key(hour time.Time) string {
 	return key.String()
 }
 
-// Boundaries returns, in ascending order, the times at which any layer starts or ends.
+// Boundaries returns, in ascending order, the times at which any layer starts, ends or
+// changes its rates.
 func Boundaries(layers []*Layer) []time.Time {
 	var all []time.Time
 	for _, l := range layers {
 		all = append(all, l.From)
+		for _, b := range l.Later {
+			all = append(all, b.From)
+		}
 		for _, c := range l.Covered {
 			all = append(all, c.End)
 		}

@@ -1,0 +1,169 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+// customCheck is the state of a verification for custom meters.
+type customCheck struct {
+	conn    *pgxpool.Conn   // Nil if no span has a custom meter.
+	sources []charge.Source // Of the selected Subscription, if only one is.
+
+	// Of the current batch.
+	usage        *objects.CustomUsageStream
+	dropped      postgres.DroppedSeries
+	droppedBooks map[meterHour]int64
+}
+
+type meterHour struct {
+	meter meter.Name
+	unix  int64
+}
+
+// connectCustom opens a third stream if it is needed. It has its own pool, so that a
+// cluster without custom meters needs no further connection.
+func (v *verification) connectCustom(ctx context.Context, uid string) (release func(), err error) {
+	var versions []int64
+	for _, t := range v.spans {
+		if len(t.calculator.Custom()) > 0 {
+			versions = append(versions, t.versionID)
+		}
+	}
+	if len(versions) == 0 {
+		return func() {}, nil
+	}
+	if uid != "" {
+		err := eachSources(ctx, v.pool, v.ClusterID, versions, func(_ int64, all []charge.Source) { v.custom.sources = append(v.custom.sources, all...) })
+		if err != nil {
+			return nil, err
+		}
+	}
+	pool, err := open(ctx, v.Settings)
+	if err != nil {
+		return nil, err
+	}
+	if v.custom.conn, err = pool.Acquire(ctx); err != nil {
+		pool.Close()
+		return nil, fmt.Errorf("cannot connect to read the usage of custom meters: %w", err)
+	}
+	return func() {
+		v.custom.conn.Release()
+		pool.Close()
+	}, nil
+}
+
+// openCustom checks the series of a batch, and opens v.custom.usage.
+func (v *verification) openCustom(ctx context.Context, uid string, hours postgres.Hours) error {
+	c, q := &v.custom, postgres.SelectionQuery{ClusterID: v.ClusterID, Hours: hours}
+	for _, t := range v.spans {
+		t.custom = -1
+		if w := t.windows(hours); len(t.calculator.Custom()) > 0 && w.First.Before(w.End) {
+			t.custom = len(q.Subscriptions)
+			q.Subscriptions = append(q.Subscriptions, postgres.CustomSubscription{
+				UID: t.uid, VersionID: t.versionID, Active: t.active, Hours: postgres.Hours{First: w.First, End: w.End}, Meters: t.calculator.Custom(),
+			})
+		}
+	}
+	if c.dropped = nil; len(q.Subscriptions) > 0 {
+		stored := postgres.CustomQuery{ClusterID: v.ClusterID, Meters: q.Meters(), First: hours.First, End: hours.End}
+		if err := c.readDropped(ctx, stored); err != nil {
+			return err
+		}
+		if err := v.checkSeries(ctx, uid, stored); err != nil {
+			return err
+		}
+		if err := postgres.PrepareInlineUsage(ctx, c.conn); err != nil {
+			return err
+		}
+	}
+	c.usage = objects.OpenCustomUsage(ctx, c.conn, q)
+	return nil
+}
+
+func (c *customCheck) readDropped(ctx context.Context, q postgres.CustomQuery) (err error) {
+	if c.dropped, err = postgres.ReadDroppedSeries(ctx, c.conn, q); err != nil || len(c.dropped) == 0 {
+		return err
+	}
+	hours, err := postgres.PricedHours(ctx, c.conn, q)
+	c.droppedBooks = make(map[meterHour]int64, len(hours))
+	for _, h := range hours {
+		c.droppedBooks[meterHour{h.Meter, h.Hour.Unix()}] = h.BookID
+	}
+	return err
+}
+
+// checkSeries reports each series whose minutes do not add up to its total. A charge reads
+// only one of the two.
+func (v *verification) checkSeries(ctx context.Context, uid string, q postgres.CustomQuery) error {
+	var namespaces []string
+	if uid != "" {
+		namespaces = namespacesOf(v.custom.sources)
+	}
+	return postgres.EachSeries(ctx, v.custom.conn, q, namespaces, func(s *charge.Series) error {
+		if uid != "" && !s.SelectedBy(v.custom.sources) {
+			return nil
+		}
+		sum, err := s.Minutes.Sum(0, charge.MinutesPerHour)
+		if err == nil && sum.Rat().Cmp(s.Total) != 0 {
+			err = fmt.Errorf("its minutes add up to %s, but its total is %s", sum, exact(s.Total))
+		}
+		if err != nil {
+			v.reportf("series %q %s %s: %v", seriesName(s.Workload), instant(s.Hour), s.Source, err)
+		}
+		return nil
+	})
+}
+
+// namespacesOf returns the namespaces in which sources can select a workload, or nil for all.
+func namespacesOf(sources []charge.Source) []string {
+	namespaces := map[string]bool{}
+	for _, s := range sources {
+		if s.Namespace == "" {
+			return nil
+		}
+		namespaces[s.Namespace] = true
+	}
+	return slices.AppendSeq([]string{}, maps.Keys(namespaces))
+}
+
+// lastDigit is the precision of a stored quantity.
+var lastDigit = new(big.Rat).SetFrac(big.NewInt(1), charge.DecimalQuantity(big.NewRat(1, 1)))
+
+// take returns the usage of a span's hour. Where retention has dropped it, the quantities
+// of the stored rows stand in, so that their prices are still checked.
+func (c *customCheck) take(t *versionSpan, window time.Time, stored []postgres.RecordedCharge) ([]charge.Usage, error) {
+	usage, err := c.usage.Take(t.custom, window)
+	for _, row := range stored {
+		if c.dropped.Has(row.Source.Meter(), window) {
+			quantity := new(big.Rat).Quo(lastDigit, big.NewRat(2, 1)) // A stored zero was above zero.
+			book := c.droppedBooks[meterHour{row.Source.Meter(), window.Unix()}]
+			usage.Charged = append(usage.Charged, charge.Usage{Meter: row.Source, BookID: book, Quantity: quantity.Add(quantity, row.Quantity)})
+		}
+	}
+	return usage.Charged, err
+}
+
+// nearestAmount returns the amount closest to that of got which its truncated quantity
+// allows at the recomputed price.
+func nearestAmount(want charge.Row, got postgres.RecordedCharge) money.Micros {
+	least, err := money.Floor(new(big.Rat).Mul(got.Quantity, want.ExactPrice))
+	above := new(big.Rat).Add(got.Quantity, lastDigit)
+	most, tooLarge := money.Floor(above.Mul(above, want.ExactPrice))
+	if err != nil || tooLarge != nil {
+		return want.Amount
+	}
+	return min(max(got.Amount, least), most)
+}

@@ -1,0 +1,158 @@
+package unbilled
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// A ledger is what is known about the hours of the custom meters in a period.
+type ledger struct {
+	query     postgres.CustomQuery
+	catalog   meter.Catalog
+	lifetimes map[meter.Name]postgres.Hours
+	entries   map[ledgerKey]postgres.MeterHour
+	dropped   postgres.DroppedSeries
+}
+
+type ledgerKey struct {
+	meter meter.Name
+	hour  int64 // Unix time.
+}
+
+func readLedger(ctx context.Context, snap *report.Snapshot, catalog meter.Catalog, p bill.Period) (l *ledger, err error) {
+	l = &ledger{
+		query:   postgres.CustomQuery{ClusterID: snap.ClusterID, Meters: slices.Sorted(maps.Keys(catalog)), First: p.From, End: p.To},
+		catalog: catalog, entries: map[ledgerKey]postgres.MeterHour{},
+	}
+	if len(catalog) == 0 {
+		return l, nil
+	}
+	if l.lifetimes, err = postgres.MeterLifetimes(ctx, snap.Tx, snap.ClusterID); err != nil {
+		return nil, err
+	}
+	if l.dropped, err = postgres.ReadDroppedSeries(ctx, snap.Tx, l.query); err != nil {
+		return nil, err
+	}
+	entries, err := postgres.MeterHours(ctx, snap.Tx, l.query)
+	for _, e := range entries {
+		l.entries[ledgerKey{e.Meter, e.Hour.Unix()}] = e
+	}
+	return l, err
+}
+
+// at returns the zero entry for an hour that is not recorded.
+func (l *ledger) at(name meter.Name, h time.Time) postgres.MeterHour {
+	return l.entries[ledgerKey{name, h.Unix()}]
+}
+
+// measured returns the meters that Prometheus measures.
+func (l *ledger) measured() []meter.Name {
+	return slices.DeleteFunc(slices.Clone(l.query.Meters), func(m meter.Name) bool { return l.catalog[m].Kind == meter.Declared })
+}
+
+// gap returns "" for an hour whose usage is complete, or in which the meter did not exist.
+func (l *ledger) gap(name meter.Name, h time.Time) GapReason {
+	e, existed := l.at(name, h), l.lifetimes[name]
+	switch {
+	case l.dropped.Has(name, h):
+		return Dropped
+	case e.Settled() && e.Doubt != "":
+		return Partial
+	case e.Settled(), h.Before(existed.First), !existed.End.IsZero() && !h.Before(existed.End):
+		return ""
+	case e.State == collection.Open:
+		return Provisional
+	}
+	return NotCollected
+}
+
+func (l *ledger) gaps(hours []storedHour) (gaps []Gap) {
+	for _, name := range l.measured() {
+		for _, gap := range gapsOf(hours, func(h storedHour) GapReason { return l.gap(name, h.Hour) }) {
+			gap.Meter = name
+			gaps = append(gaps, gap)
+		}
+	}
+	return gaps
+}
+
+// batches returns the queries for the series of the settled hours, as addCustom describes.
+func (l *ledger) batches(hours []storedHour, maxRows int64, covered coverage) (queries []postgres.CustomQuery) {
+	var rows int64
+	measured, last := l.measured(), map[meter.Name]int{}
+	for _, h := range slices.Backward(hours) {
+		full := rows >= maxRows
+		for _, name := range measured {
+			e := l.at(name, h.Hour)
+			if !e.Settled() {
+				continue
+			}
+			readable := !full && !l.dropped.Has(name, h.Hour)
+			if covered.add(h.Hour, readable); !readable {
+				continue
+			}
+			rows += e.RowCount
+			end := h.Hour.Add(hour.Length)
+			if i, found := last[name]; found && queries[i].First.Equal(end) && queries[i].End.Sub(end) < maxBatchHours*hour.Length {
+				queries[i].First = h.Hour
+				continue
+			}
+			last[name] = len(queries)
+			queries = append(queries, postgres.CustomQuery{ClusterID: l.query.ClusterID, Meters: []meter.Name{name}, First: h.Hour, End: end})
+		}
+	}
+	return queries
+}
+
+// declaredChanges returns the hours in which the price of a declared meter may change:
+// with its PriceBook, or with the month.
+func (l *ledger) declaredChanges() (changes []time.Time) {
+	for h := l.query.First; h.Before(l.query.End); h = h.Add(hour.Length) {
+		month, _ := charge.Month.Span(h)
+		if h.Equal(month) || slices.ContainsFunc(l.query.Meters, func(m meter.Name) bool {
+			return l.catalog[m].Kind == meter.Declared && l.at(m, h).BookID != l.at(m, h.Add(-hour.Length)).BookID
+		}) {
+			changes = append(changes, h)
+		}
+	}
+	return changes
+}
+
+// A coverage holds, by Unix time, the hours that have final usage.
+type coverage map[int64]hourCoverage
+
+type hourCoverage struct{ read, skipped bool }
+
+func (c coverage) add(h time.Time, read bool) {
+	before := c[h.Unix()]
+	c[h.Unix()] = hourCoverage{read: before.read || read, skipped: before.skipped || !read}
+}
+
+func (c coverage) addPeriod(p bill.Period) {
+	for h := p.From; h.Before(p.To); h = h.Add(hour.Length) {
+		c.add(h, true)
+	}
+}
+
+// count returns the number of hours of which any meter was read, and of which any was skipped.
+func (c coverage) count() (read, skipped int) {
+	for _, h := range c {
+		if h.read {
+			read++
+		}
+		if h.skipped {
+			skipped++
+		}
+	}
+	return read, skipped
+}
