@@ -320,6 +320,26 @@ func TestRerateCustomMeters(t *testing.T) {
 	wantTexts(t, auditOutput(t, db, exitRefused, rerate+"-f", auditOffering(t, "cpu", `customMeters: [{name: calls}]`)), "UsageNotFinal", "--to 2027-01-20T01")
 }
 
+// Earlier releases stored no dated or custom rates, and the first no coverage.
+func TestRerateOnStoredReratings(t *testing.T) {
+	db := auditedCluster(t)
+	const beta = "00000000-0000-4000-8000-000000000001"
+	db.Exec(`INSERT INTO reratings (cluster_id, id, period, namespaces, reason, created_at, prices, position, first_hour, end_hour, covered)
+		VALUES ('default', 'first', '2027-01-01 00:00Z', '{}', 'test', '2027-02-01 00:00Z',
+		        '{"priceBook": {"currency": "EUR", "rateMicros": {"cpuHour": 40000}}, "offerings": {}}', NULL, NULL, NULL, NULL),
+		       ('default', 'second', '2027-01-01 00:00Z', '{}', 'test', '2027-02-02 00:00Z',
+		        '{"priceBook": null, "offerings": {"catalogue/cpu": {"resourcePricing": [{"name": "cpuHour", "margins": {"factorMilli": 2000}}]}}}',
+		        2, '2027-01-01 00:00Z', '2027-02-01 00:00Z', '{"` + beta + `": {"end": "2027-01-20T02:00:00Z", "meters": ["cpuHour"]}}')`)
+	db.Exec(`INSERT INTO adjustments (cluster_id, id, subscription_uid, subscription_version_id, period, billing_period, created_at, currency,
+			amount_micros, kind, meter, reason)
+		SELECT cluster_id, id, $1, 1, period, period, created_at, 'EUR', CASE id WHEN 'first' THEN -40000 ELSE 160000 END, 'rerate', 'cpuHour', reason
+		  FROM reratings`, beta)
+
+	// Hour 0 stays at 0.04, and hour 1 gets 2 cores × 0.03 more × the margin of 2.
+	file := auditBook(t, `scheduled: [{from: "2027-01-20T01:00:00Z", rates: {cpuHour: "0.07"}}]`)
+	wantTexts(t, auditOutput(t, db, 0, "rerate --id third --reason test --period 2027-01 -ocsv -f", file), "0.120000")
+}
+
 func TestReratedQuantities(t *testing.T) {
 	db := auditedCluster(t)
 	var file []byte
