@@ -46,7 +46,7 @@ func TestInvalidParametersAreNamed(t *testing.T) {
 		"bills?forecast=true&period=2027-01":             "forecast",
 		"bills?forecast=true&final-only=true":            "forecast",
 		"namespaces/a/bills?namespace=":                  "namespace",
-		"explanations?meter=cpu":                         "subscription period meter",
+		"explanations?meter=CPU":                         "subscription period meter",
 		"statements?number=%00&period=2027-01-01":        "number period",
 		"exports?format=x&granularity=x&focus-version=1": "period format granularity focus-version",
 		"impacts?subscription=a/b,c":                     "subscription",

@@ -45,18 +45,24 @@ type StatementList struct {
 	LastClosed statement.Optional    `json:"lastClosed"` // The latest closed month, such as 2027-01.
 }
 
-// These response bodies add the fields that the plugin needs for tables and warnings,
-// but omits from its own JSON output.
+// These response bodies add the fields that the plugin's tables and warnings and the page
+// need, but that the plugin's JSON output omits.
 type (
 	diffBody struct {
 		bill.Diff
+		meterDescriptions
 
 		Names map[string]string `json:"names"`
 	}
 	explanationBody struct {
 		explain.Report
+		meterDescriptions
 
 		Holders int `json:"holders"`
+	}
+	statementsBody struct {
+		StatementList
+		meterDescriptions
 	}
 	impactBody struct {
 		inspect.Impact

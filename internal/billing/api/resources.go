@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,11 +17,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A responder computes and writes the report of one request.
-type responder func(ctx context.Context, from Reports, w http.ResponseWriter) error
+type responder func(ctx context.Context, from Database, w http.ResponseWriter) error
 
 // parsers read the parameters of each resource. Their result is valid only if
 // parameters.err then returns nil.
@@ -28,8 +28,8 @@ var parsers = map[Resource]func(*parameters) responder{
 	Bills: parseBill, Explanations: parseExplanation, Exports: parseExport, Impacts: parseImpact, Statements: parseStatements,
 }
 
-func respondJSON(report func(context.Context, Reports) (any, error)) responder {
-	return func(ctx context.Context, from Reports, w http.ResponseWriter) error {
+func respondJSON(report func(context.Context, Database) (any, error)) responder {
+	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		body, err := report(ctx, from)
 		if err != nil {
 			return err
@@ -44,12 +44,20 @@ func parseBill(p *parameters) responder {
 		if q.By == nil {
 			q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
 		}
-		return respondJSON(func(ctx context.Context, from Reports) (any, error) {
+		return respondJSON(func(ctx context.Context, from Database) (any, error) {
 			d, err := from.Diff(ctx, before, q.Period, q.By)
+			if err != nil {
+				return nil, err
+			}
 			if !slices.Contains(q.By, bill.BySubscription) {
 				clear(d.Names)
 			}
-			return diffBody{Diff: d, Names: d.Names}, err
+			meters := meterSet{}
+			for _, item := range d.Items {
+				meters.add(item.Keys[bill.ByMeter])
+			}
+			described, err := meters.describe(ctx, from)
+			return diffBody{Diff: d, meterDescriptions: described, Names: d.Names}, err
 		})
 	}
 	q.Subscription, q.FinalOnly = optional(p, "subscription", "", parseSubscription), p.isTrue("final-only")
@@ -58,30 +66,31 @@ func parseBill(p *parameters) responder {
 		p.reject("forecast", err.Error())
 	}
 	if q.By == nil {
-		return respondJSON(func(ctx context.Context, from Reports) (any, error) { return from.Bill(ctx, q) })
+		return respondJSON(func(ctx context.Context, from Database) (any, error) { return from.Bill(ctx, q) })
 	}
-	return func(ctx context.Context, from Reports, w http.ResponseWriter) error {
+	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		groups, err := from.Groups(ctx, q)
 		if err != nil {
 			return err
 		}
-		return writeGroups(w, groups)
+		return writeGroups(ctx, from, w, groups)
 	}
 }
 
 // writeGroups encodes one group at a time, because a month can have a million.
-func writeGroups(w io.Writer, groups Groups) error {
+func writeGroups(ctx context.Context, from Database, w io.Writer, groups Groups) error {
 	head, err := json.Marshal(groups.Summary)
 	if err != nil {
 		return err
 	}
 	out := bufio.NewWriter(w) // It keeps the first write error.
-	encoder, names, separator := json.NewEncoder(out), map[string]string{}, ""
+	encoder, names, meters, separator := json.NewEncoder(out), map[string]string{}, meterSet{}, ""
 	fmt.Fprintf(out, `%s,"items":[`, bytes.TrimSuffix(head, []byte("}")))
 	for group := range groups.Items {
 		if uid, ok := group.Keys[bill.BySubscription]; ok {
 			names[uid] = groups.Name(uid)
 		}
+		meters.add(group.Keys[bill.ByMeter])
 		fmt.Fprint(out, separator)
 		if err := encoder.Encode(group); err != nil {
 			return err
@@ -92,6 +101,14 @@ func writeGroups(w io.Writer, groups Groups) error {
 	if err := encoder.Encode(names); err != nil {
 		return err
 	}
+	described, err := meters.describe(ctx, from)
+	if len(described.CustomMeters) > 0 {
+		fmt.Fprint(out, `,"customMeters":`)
+		err = errors.Join(err, encoder.Encode(described.CustomMeters))
+	}
+	if err != nil {
+		return err
+	}
 	fmt.Fprintln(out, "}")
 	return out.Flush()
 }
@@ -100,22 +117,47 @@ func parseExplanation(p *parameters) responder {
 	q := explain.Request{
 		Subscription: required(p, "subscription", parseSubscription),
 		Period:       required(p, "period", p.parsePeriod),
-		Meter:        optional(p, "meter", "", oneOf(meter.Sources()...)),
+		Meter:        optional(p, "meter", "", parseSource),
 	}
-	return respondJSON(func(ctx context.Context, from Reports) (any, error) {
+	return respondJSON(func(ctx context.Context, from Database) (any, error) {
+		if err := p.checkSource(ctx, from, q.Meter); err != nil {
+			return nil, err
+		}
 		r, err := from.Explain(ctx, q)
-		return explanationBody{Report: r, Holders: r.Holders}, err
+		if err != nil {
+			return nil, err
+		}
+		meters := meterSet{}
+		for name := range r.Meters {
+			meters.add(name)
+		}
+		meters.add(string(q.Meter))
+		described, err := meters.describe(ctx, from)
+		return explanationBody{Report: r, meterDescriptions: described, Holders: r.Holders}, err
 	})
 }
 
 func parseStatements(p *parameters) responder {
 	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", bill.Period{}, p.parseMonth)}
-	return respondJSON(func(ctx context.Context, from Reports) (any, error) { return from.Statements(ctx, f) })
+	return respondJSON(func(ctx context.Context, from Database) (any, error) {
+		list, err := from.Statements(ctx, f)
+		if err != nil {
+			return nil, err
+		}
+		meters := meterSet{}
+		for i := range list.Statements {
+			for _, line := range list.Statements[i].Lines {
+				meters.add(string(line.Meter))
+			}
+		}
+		described, err := meters.describe(ctx, from)
+		return statementsBody{StatementList: list, meterDescriptions: described}, err
+	})
 }
 
 func parseImpact(p *parameters) responder {
 	subscriptions := required(p, "subscription", parseSubscriptions)
-	return respondJSON(func(ctx context.Context, from Reports) (any, error) {
+	return respondJSON(func(ctx context.Context, from Database) (any, error) {
 		i, err := from.Impact(ctx, subscriptions)
 		return impactBody{Impact: i, Total: i.Total, OrphanNames: append([]string{}, i.OrphanNames...), Warnings: append([]string{}, i.Warnings...)}, err
 	})
@@ -131,7 +173,7 @@ func parseExport(p *parameters) responder {
 		Version:            optional(p, "focus-version", focus.V12, oneOf(focus.Versions()...)),
 		IncludeProvisional: p.isTrue("include-provisional"),
 	}
-	return func(ctx context.Context, from Reports, w http.ResponseWriter) error {
+	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		w.Header().Set("Content-Type", exportTypes[q.Format])
 		w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="focus-%s.%s"`, q.Month, q.Format))
 		_, err := from.Export(ctx, q, w)

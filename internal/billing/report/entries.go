@@ -168,7 +168,7 @@ func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids 
 	}
 	q := postgres.NewQuery("add up the entries of "+p.String(), sql, pgx.NamedArgs{
 		"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids, "with_accounts": r.withAccounts,
-		"final_only": r.query.FinalOnly, "by_meter": slices.Contains(r.query.By, bill.ByMeter),
+		"final_only": r.query.FinalOnly, "by_meter": bill.BySource(r.query.By),
 	})
 	return postgres.Each(ctx, r.snapshot.Tx, q, func(e *row) error {
 		if e.Version = r.versions[e.VersionID]; e.Version == nil && e.VersionID != 0 {

@@ -26,7 +26,7 @@ type AdjustRequest struct {
 	Kind         statement.Kind
 	Amount       bill.Micros // From statement.ParseAmount.
 	Currency     string      // Empty selects the only one that the Subscription was billed in.
-	Meter        string      // Optional.
+	Meter        string      // Optional. A custom meter can have a class, as in storage/ssd.
 	Allow        []string    // Reasons from Confirmable.
 }
 
@@ -51,10 +51,26 @@ func (q AdjustRequest) Validate() error {
 	if q.Kind == statement.Credit && q.Amount > 0 {
 		errs = append(errs, bill.Invalidf("invalid --amount: a credit is negative, such as --amount=-1.50; to bill more, use --kind correction"))
 	}
-	if q.Meter != "" && !meter.Known(meter.Name(q.Meter)) {
-		errs = append(errs, bill.Invalidf("invalid --meter %q: use one of %v, such as --meter %s", q.Meter, meter.Sources(), meter.Example))
+	if q.Meter != "" && !meter.Name(q.Meter).Valid() {
+		errs = append(errs, q.invalidMeter(nil))
 	}
 	return errors.Join(errs...)
+}
+
+func (q AdjustRequest) invalidMeter(custom meter.Catalog) error {
+	return bill.Invalidf("invalid --meter %q: use one of %v, such as --meter %s", q.Meter, custom.Names(), meter.Example)
+}
+
+// checkMeter accepts any class of a custom meter, because an unrated one has no charges.
+func (q AdjustRequest) checkMeter(ctx context.Context, snap *report.Snapshot) error {
+	if !meter.Name(q.Meter).Custom() {
+		return nil
+	}
+	custom, err := snap.CustomMeters(ctx)
+	if err != nil || custom.Known(meter.Name(q.Meter)) {
+		return err
+	}
+	return q.invalidMeter(custom)
 }
 
 // Adjust books a credit or correction. Besides database errors, it returns a
@@ -74,6 +90,9 @@ func (q AdjustRequest) repeats(ctx context.Context, snap *report.Snapshot, store
 }
 
 func (q AdjustRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
+	if err := q.checkMeter(ctx, snap); err != nil {
+		return nil, err
+	}
 	match, err := resolveUnique(ctx, snap, q.Subscription)
 	if err != nil {
 		return nil, err

@@ -61,7 +61,7 @@ activation, or an amount far above the charges, is refused unless you --allow it
 	flags.Var(lowercase((*string)(&q.Kind)), "kind", "The `KIND`: credit (negative) or correction (either sign)")
 	flags.StringVar(&amount, "amount", "", "The signed `AMOUNT` in currency units, with at most six decimals")
 	flags.Var(uppercase(&q.Currency), "currency", "A `CURRENCY` that the Subscription was billed in, such as EUR (default: the only one)")
-	flags.StringVar(&q.Meter, "meter", "", "The `METER` concerned, such as "+string(meter.Example)+", or subscription for the fee")
+	flags.StringVar(&q.Meter, "meter", "", "The `METER` concerned, such as "+string(meter.Example)+", a custom meter with an optional /CLASS, or subscription for the fee")
 	flags.StringSliceVar(&q.Allow, "allow", nil, "Book despite these `REASONS`: "+strings.Join(statements.Confirmable, ", "))
 	_ = cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions(statements.Confirmable, cobra.ShellCompDirectiveNoFileComp))
 	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions([]string{"credit", "correction"}, cobra.ShellCompDirectiveNoFileComp))

@@ -12,7 +12,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -22,7 +24,7 @@ const completionTimeout = 5 * time.Second
 // fixedValues are the values of enumerated flags.
 var fixedValues = map[string][]string{
 	"output":        outputFormats,
-	"by":            {"subscription", "cluster", "namespace", "tenant", "offering", "meter", "day", "label:", "namespace-label:"},
+	"by":            {"subscription", "cluster", "namespace", "tenant", "account", "offering", "meter", "class", "day", "label:", "namespace-label:"},
 	"allow":         statements.Waivable,
 	"kind":          {"credit", "correction"},
 	"format":        {"csv", "parquet"},
@@ -93,6 +95,7 @@ func (o *options) candidates(ctx context.Context, name string) (values []string,
 		for _, meter := range meter.Sources() {
 			values = append(values, string(meter))
 		}
+		values = append(values, o.chargedSources(ctx)...)
 	case "subscription":
 		for _, s := range o.knownSubscriptions(ctx) {
 			values = append(values, s.Namespace+"/"+s.Name)
@@ -112,6 +115,33 @@ func (o *options) candidates(ctx context.Context, name string) (values []string,
 		return values, known
 	}
 	return values, true
+}
+
+// chargedSources returns the custom meters and classes on the scope's bill of the last week,
+// or none after a failure. Unlike CustomMeters, tenants can read that.
+func (o *options) chargedSources(ctx context.Context) (sources []string) {
+	const week = 7 * 24 * time.Hour
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
+	defer cancel()
+	reports, err := o.reports(ctx)
+	if err != nil {
+		return nil
+	}
+	end := hour.Of(o.now()).Add(hour.Length)
+	groups, err := reports.Groups(ctx, report.Query{Period: bill.Period{From: end.Add(-week), To: end}, By: []bill.Key{bill.ByMeter, bill.ByClass}})
+	if err != nil {
+		return nil
+	}
+	for g := range groups.Items {
+		name, class := meter.Name(g.Keys[bill.ByMeter]), g.Keys[bill.ByClass]
+		if !name.Custom() {
+			continue
+		}
+		if sources = append(sources, string(name)); plugin.Printable(class) == class { // A line break would start another candidate.
+			sources = append(sources, string(name.WithClass(class)))
+		}
+	}
+	return sources
 }
 
 // knownSubscriptions reads the database or the cluster. A shell cannot show an error

@@ -91,6 +91,7 @@ type Subscription struct {
 	Meters                  string    // The Offering's resourcePricing as JSON, instead of a Fee.
 	Source                  string    // The namespace of its usage source, instead of a budget.
 	ValidFrom               time.Time // Default: ActivatedAt.
+	CustomMeters            []string  // Of its Offering, instead of a Fee or Meters.
 
 	VersionID int64 // Set by DB.Subscription. The Offering's version has the same id.
 }
@@ -124,6 +125,9 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	if s.Meters != "" {
 		offeringSpec = `{"pricing": {"resourcePricing": ` + s.Meters + `}}`
 	}
+	if s.CustomMeters != nil {
+		offeringSpec = `{"pricing": {"customMeters": [{"name": "` + strings.Join(s.CustomMeters, `"}, {"name": "`) + `"}]}}`
+	}
 	if s.Source != "" {
 		spec = fmt.Sprintf(`{"usageSources": [{"namespace": %q}]}`, s.Source)
 	}
@@ -149,6 +153,8 @@ type Charge struct {
 	Currency    string // Default: EUR. bill.UnknownCurrency stores NULL.
 	Quantity    string // Default: 1.
 	UnitPrice   int64  // Default: Micros.
+	ExactPrice  string // In micros. A custom meter has it instead of UnitPrice.
+	BookID      int64
 	Details     string // JSON.
 	Provisional bool
 }
@@ -162,11 +168,13 @@ func (db *DB) Charge(s Subscription, charges ...Charge) {
 		_, err := postgres.EnsureMonths(db.t.Context(), db.Pool, c.Hour, last)
 		must(db.t, err)
 		db.Exec(`INSERT INTO subscription_charges (cluster_id, subscription_uid, subscription_version_id, offering_version_id, window_start,
-				window_end, created_at, updated_at, charge_source, amount_micros, currency, quantity, unit_price_micros, details, finalized)
-			SELECT $1, $2, $3, $3, h, h + '1h', h, h::timestamptz, $6, $7, nullif($8, 'XXX'), $9::text::numeric, $10, nullif($11, '')::jsonb, $12
+				window_end, created_at, updated_at, charge_source, amount_micros, currency, quantity, unit_price_micros, details, finalized,
+				exact_unit_price_micros, pricebook_id)
+			SELECT $1, $2, $3, $3, h, h + '1h', h, h::timestamptz, $6, $7, nullif($8, 'XXX'), $9::text::numeric,
+			       CASE WHEN $13 = '' THEN $10::bigint END, nullif($11, '')::jsonb, $12, nullif($13, '')::numeric, nullif($14::bigint, 0)
 			  FROM generate_series($4::timestamptz, $5, '1h') AS h`,
 			db.Store.ClusterID, s.UID, s.VersionID, c.Hour, last, cmp.Or(c.Meter, "subscription"), c.Micros, cmp.Or(c.Currency, "EUR"),
-			cmp.Or(c.Quantity, "1"), cmp.Or(c.UnitPrice, c.Micros), c.Details, !c.Provisional)
+			cmp.Or(c.Quantity, "1"), cmp.Or(c.UnitPrice, c.Micros), c.Details, !c.Provisional, c.ExactPrice, c.BookID)
 	}
 }
 

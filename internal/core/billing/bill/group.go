@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 const (
@@ -39,17 +41,19 @@ type Grouping struct {
 	cells  []cell
 	merged int // len(cells) after the last merge.
 
-	// A class is the set of stored Subscription versions that the keys do not tell apart,
-	// such as all those of one tenant. classes holds one representative of each.
-	classes       []*Version
-	classOf       map[*Version]int32
-	classByValues map[string]int32
-	words         []string // Meters and currencies.
+	// A cohort is the set of stored Subscription versions that the keys do not tell apart,
+	// such as all those of one tenant. cohorts holds one representative of each.
+	cohorts        []*Version
+	cohortOf       map[*Version]int32
+	cohortByValues map[string]int32
+
+	words     []string // Sources and currencies.
+	wordIndex map[string]int32
 }
 
 // A cell is an amount of one group and currency. Fields of unused keys are constant.
 type cell struct {
-	class, day      int32
+	cohort, day     int32
 	meter, currency int32 // Indexes of words.
 	amount          Micros
 	forecast        Micros
@@ -57,7 +61,7 @@ type cell struct {
 
 // NewGrouping returns an empty Grouping.
 func NewGrouping(keys []Key) *Grouping {
-	return &Grouping{keys: keys, names: map[string]string{}, classOf: map[*Version]int32{}, classByValues: map[string]int32{}}
+	return &Grouping{keys: keys, names: map[string]string{}, cohortOf: map[*Version]int32{}, cohortByValues: map[string]int32{}, wordIndex: map[string]int32{}}
 }
 
 // Add adds an entry to its group, or returns money.ErrOverflow. It keeps e.Version,
@@ -83,12 +87,12 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 	if err := bound.Add(e.Currency, e.Amount); err != nil {
 		return err
 	}
-	c := cell{class: g.class(e.Version), currency: g.word(e.Currency), amount: e.Amount}
+	c := cell{cohort: g.cohort(e.Version), currency: g.word(e.Currency), amount: e.Amount}
 	if forecast {
 		c.amount, c.forecast = 0, e.Amount
 	}
-	if slices.Contains(g.keys, ByMeter) {
-		c.meter = g.word(e.Meter)
+	if BySource(g.keys) {
+		c.meter = g.word(string(g.source(e)))
 	}
 	if slices.Contains(g.keys, ByDay) {
 		c.day = int32(e.Time.Unix() / secondsPerDay) //nolint:gosec // Years have four digits.
@@ -99,35 +103,48 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 	return nil
 }
 
-func (g *Grouping) class(v *Version) int32 {
-	if class, known := g.classOf[v]; known {
-		return class
+// source returns the parts of an entry's source that the keys select.
+func (g *Grouping) source(e Entry) meter.Name {
+	source := meter.Name(e.Meter)
+	switch {
+	case !slices.Contains(g.keys, ByClass):
+		return source.Meter()
+	case !slices.Contains(g.keys, ByMeter):
+		return meter.Name("").WithClass(source.Class())
+	}
+	return source
+}
+
+func (g *Grouping) cohort(v *Version) int32 {
+	if cohort, known := g.cohortOf[v]; known {
+		return cohort
 	}
 	var values strings.Builder
 	for _, key := range g.keys {
 		values.WriteString(Entry{Version: v}.Value(key) + "\x00") // PostgreSQL stores no NUL.
 	}
-	class, known := g.classByValues[values.String()]
+	cohort, known := g.cohortByValues[values.String()]
 	if !known {
-		class = int32(len(g.classes)) //nolint:gosec // Memory runs out first.
-		g.classes, g.classByValues[values.String()] = append(g.classes, v), class
+		cohort = int32(len(g.cohorts)) //nolint:gosec // Memory runs out first.
+		g.cohorts, g.cohortByValues[values.String()] = append(g.cohorts, v), cohort
 	}
-	g.classOf[v], g.names[v.UID] = class, v.Namespace+"/"+v.Name
-	return class
+	g.cohortOf[v], g.names[v.UID] = cohort, v.Namespace+"/"+v.Name
+	return cohort
 }
 
 func (g *Grouping) word(text string) int32 {
-	i := slices.Index(g.words, text)
-	if i < 0 {
-		i, g.words = len(g.words), append(g.words, text)
+	i, known := g.wordIndex[text]
+	if !known {
+		i = int32(len(g.words)) //nolint:gosec // Memory runs out first.
+		g.words, g.wordIndex[text] = append(g.words, text), i
 	}
-	return int32(i) //nolint:gosec // There are few meters and currencies.
+	return i
 }
 
 // merge leaves one cell per group and currency.
 func (g *Grouping) merge() {
 	compare := func(a, b cell) int {
-		return int(cmp.Or(a.day-b.day, a.class-b.class, a.meter-b.meter, a.currency-b.currency))
+		return int(cmp.Or(a.day-b.day, a.cohort-b.cohort, a.meter-b.meter, a.currency-b.currency))
 	}
 	slices.SortFunc(g.cells, compare)
 	kept := g.cells[:0]
@@ -175,7 +192,7 @@ func (g *Grouping) MarshalJSON() ([]byte, error) {
 }
 
 func (g *Grouping) value(c cell, key Key) string {
-	return Entry{Version: g.classes[c.class], Meter: g.words[c.meter], Time: time.Unix(int64(c.day)*secondsPerDay, 0)}.Value(key)
+	return Entry{Version: g.cohorts[c.cohort], Meter: g.words[c.meter], Time: time.Unix(int64(c.day)*secondsPerDay, 0)}.Value(key)
 }
 
 func (g *Grouping) compare(a, b cell) int {
@@ -183,7 +200,7 @@ func (g *Grouping) compare(a, b cell) int {
 		switch {
 		case key == ByDay:
 			return cmp.Compare(a.day, b.day)
-		case key != ByMeter && a.class == b.class:
+		case key != ByMeter && key != ByClass && a.cohort == b.cohort:
 			return 0
 		}
 		return strings.Compare(g.value(a, key), g.value(b, key))

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Key is a property by which amounts are grouped.
@@ -19,12 +21,13 @@ const (
 	ByAccount        Key = "account"
 	ByOffering       Key = "offering"
 	ByMeter          Key = "meter"
+	ByClass          Key = "class"
 	ByDay            Key = "day"
 	ByLabel          Key = "label:"
 	ByNamespaceLabel Key = "namespace-label:"
 )
 
-var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|class|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
 
 // ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
 // unknown or repeated key.
@@ -33,7 +36,7 @@ func ParseKeys(text string) ([]Key, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		key := Key(strings.TrimSpace(name))
 		if !validKey.MatchString(string(key)) {
-			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, day, label:NAME or namespace-label:NAME, "+
+			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, label:NAME or namespace-label:NAME, "+
 				"such as tenant,label:cost-center", name)
 		}
 		if slices.Contains(keys, key) {
@@ -42,6 +45,11 @@ func ParseKeys(text string) ([]Key, error) {
 		keys = append(keys, key)
 	}
 	return keys, nil
+}
+
+// BySource reports whether the keys need each entry's meter or class.
+func BySource(keys []Key) bool {
+	return slices.Contains(keys, ByMeter) || slices.Contains(keys, ByClass)
 }
 
 // LabelNames returns the label names of the keys with the given prefix, ByLabel or
@@ -71,7 +79,7 @@ type Version struct {
 // An Entry is a charge, an adjustment, or a sum of those that agree in every key.
 type Entry struct {
 	Version  *Version
-	Meter    string
+	Meter    string    // The source: the meter with its class, as in [meter.Name.WithClass].
 	Time     time.Time // Any instant of the entry's day. Only ByDay reads it.
 	Currency string
 	Amount   Micros
@@ -102,7 +110,9 @@ func (e Entry) Value(key Key) string {
 	case ByOffering:
 		return e.Version.Offering
 	case ByMeter:
-		return e.Meter
+		return string(meter.Name(e.Meter).Meter())
+	case ByClass:
+		return meter.Name(e.Meter).Class()
 	case ByDay:
 		return e.Time.UTC().Format(time.DateOnly)
 	}
