@@ -14,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/cli/billing"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
@@ -181,6 +182,22 @@ func TestFleet(t *testing.T) {
 		wantText(t, "us-1,EUR,3.000000\n", run(0, "bill --fleet --period 2027-03 -o csv"))
 	})
 
+	t.Run("clusters whose meters differ", func(t *testing.T) {
+		hour := billingtest.At("2027-04")
+		for db, unit := range map[*billingtest.DB]string{euDB: "GiB-Hours", usDB: "TiB-Hours"} {
+			db.CustomMeter(meter.Custom{Name: "storage", Unit: unit}, hour)
+			book := db.CustomBook(`[{"meter": "storage", "price": "0.72", "perMonth": true}]`)
+			db.Charge(db.Subscription(billingtest.Subscription{Namespace: "custom", Name: "web", Offering: "catalogue/custom", CustomMeters: []string{"storage"}}),
+				billingtest.Charge{Hour: hour, Meter: "storage/ssd", Micros: 1000, ExactPrice: "1000", BookID: book})
+		}
+		usDB.CustomMeter(meter.Custom{Name: "calls", Unit: "Requests"}, hour)
+		usDB.Charge(usWeb, billingtest.Charge{Hour: hour, Meter: "calls", Micros: 400, ExactPrice: "400"})
+		wantText(t, "calls,,EUR,0.000400\nstorage,ssd,EUR,0.002000\n", run(0, "bill --fleet --period 2027-04 --by meter,class -o csv"))
+		for _, unit := range []string{",GiB-Months,", ",TiB-Months,"} {
+			wantText(t, unit, run(0, "export --fleet --period 2027-04 -n custom"))
+		}
+	})
+
 	t.Run("nothing counts twice", func(t *testing.T) {
 		define("copy", us)
 		run(0, "fleet add copy")
@@ -220,6 +237,13 @@ func TestFleet(t *testing.T) {
 		euDB.Exec("UPDATE finops_schema_migrations SET version = version + 1")
 		wantText(t, "use the same release", run(1, "bill --fleet"))
 		euDB.Exec("UPDATE finops_schema_migrations SET version = version - 1")
+
+		// The previous release has no custom meters.
+		euDB.Exec("UPDATE finops_schema_migrations SET version = version - 2; ALTER TABLE custom_meters RENAME TO absent")
+		for _, command := range []string{"export --fleet --period 2027-02", "fleet add eu"} {
+			wantText(t, "use the same release", run(1, command))
+		}
+		euDB.Exec("UPDATE finops_schema_migrations SET version = version + 2; ALTER TABLE absent RENAME TO custom_meters")
 
 		us.run("pg_ctl", "stop", "-D", "data", "-m", "immediate")
 		file := filepath.Join(t.TempDir(), "fleet.csv")

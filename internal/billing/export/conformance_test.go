@@ -35,7 +35,9 @@ func samples(t *testing.T) map[string]sample {
 	}
 	march := billingtest.Period("2027-03")
 	h.add(march)
-	return map[string]sample{"released": {released, january}, "closed": {h.db, february}, "open": {h.db, march}, "empty": {h.db, billingtest.Period("2026-12")}}
+	custom := customMeters(t)
+	closeMonth(t, custom, statements.CloseRequest{})
+	return map[string]sample{"custom": {custom, january}, "released": {released, january}, "closed": {h.db, february}, "open": {h.db, march}, "empty": {h.db, billingtest.Period("2026-12")}}
 }
 
 // readRules reads the rules from $CORPUS or its subdirectory focus.

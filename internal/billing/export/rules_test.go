@@ -148,7 +148,7 @@ func (v *validation) equal(cell string, value any) bool {
 var (
 	decimalFormat  = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
 	currencyFormat = regexp.MustCompile(`^[A-Z]{3}$`)
-	unitFormat     = regexp.MustCompile(`^[A-Z][A-Za-z]*(-(Seconds|Minutes|Hours|Days|Months|Years))?$`)
+	unitFormat     = regexp.MustCompile(`^(\d+ )?[A-Z][A-Za-z]*(-(Seconds|Minutes|Hours|Days|Months|Years))?$`)
 )
 
 func (v *validation) wellFormed(function, cell string) bool {

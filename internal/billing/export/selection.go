@@ -31,7 +31,8 @@ type selection struct {
 	accounts map[int64]account  // By the serial number of their statement.
 	numbers  map[account]string // Statement numbers.
 
-	bases map[sku]pricing.Basis
+	bases  map[sku]pricing.Basis
+	custom customTerms
 }
 
 // A sku is one meter of an Offering.
@@ -56,6 +57,9 @@ func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) 
 	}
 	if err == nil {
 		s.bases, err = readBases(ctx, snap)
+	}
+	if err == nil {
+		s.custom, err = readCustomTerms(ctx, snap)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot read what %s bills: %w", month, err)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/big"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -49,7 +50,7 @@ func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *sel
 			}
 			current = resource{uid: row.UID.Bytes, charges: current.charges[:0]}
 		}
-		if err := row.addTo(&current); err != nil {
+		if err := row.addTo(&current, s.custom); err != nil {
 			return err
 		}
 	}
@@ -69,9 +70,14 @@ type resourceRow struct {
 	Version        int64
 	QuantityDigits string
 	UsedDigits     string
+
+	// These are set for a custom meter. The price is in micros.
+	ExactPrice string
+	BookID     int64
+	FirstHour  time.Time
 }
 
-func (s *resourceRow) addTo(r *resource) error {
+func (s *resourceRow) addTo(r *resource, custom customTerms) error {
 	if s.Record != nil {
 		return r.addRecord(s.Record)
 	}
@@ -81,6 +87,11 @@ func (s *resourceRow) addTo(r *resource) error {
 	}
 	if s.Used, ok = new(big.Int).SetString(s.UsedDigits, 10); !ok {
 		return fmt.Errorf("invalid usage %q", s.UsedDigits)
+	}
+	if s.Unit, s.Block = "", (focus.Block{}); s.ExactPrice != "" {
+		if err := custom.price(s); err != nil {
+			return err
+		}
 	}
 	s.Subscription, s.OfferingUID, s.Quantity = r.version(s.Version), uuid.UUID(s.Offering.Bytes).String(), quantity
 	r.charges = append(r.charges, s.Charge)

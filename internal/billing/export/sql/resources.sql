@@ -12,16 +12,18 @@ WITH billed AS NOT MATERIALIZED (
             OFFSET 0) AS buckets -- Keeps the date arithmetic out of the aggregation, which a hub sends to the server.
      CROSS JOIN LATERAL (
            SELECT subscription_uid AS uid, subscription_version_id, offering_version_id, charge_source, finalized,
-                  currency, unit_price_micros, sum(amount_micros)::bigint AS amount_micros, sum(quantity) AS quantity,
+                  currency, unit_price_micros, exact_unit_price_micros, sum(amount_micros)::bigint AS amount_micros, sum(quantity) AS quantity,
+                  min(pricebook_id) AS pricebook_id, -- Tells whether a custom meter's rate is per month.
                   -- A hub can send a JSON path to the server, but not a key.
                   sum(quantity - jsonb_path_query_first(details, '$.used')::numeric) AS unused,
                   min(window_start) AS first_hour, max(window_start) AS last_hour, bool_or(details @? '$.books') IS TRUE AS has_books
              FROM subscription_charges
             WHERE cluster_id = @cluster_id AND window_start >= start AND window_start < until
               AND (@namespaces::text[] IS NULL OR subscription_uid = ANY (@scope_uids::uuid[]))
-            GROUP BY 1, 2, 3, 4, 5, 6, 7) AS bucket
+            GROUP BY 1, 2, 3, 4, 5, 6, 7, 8) AS bucket
 ), charges AS (
-    SELECT uid, s.start, s.subscription_version_id, s.offering_version_id, s.charge_source, s.finalized, exact.*
+    SELECT uid, s.start, s.subscription_version_id, s.offering_version_id, s.charge_source, s.finalized,
+           s.exact_unit_price_micros, s.pricebook_id, s.first_hour, exact.*
       FROM sums AS s
       JOIN billed AS b USING (uid)
      -- The rare sum that has unbilled hours or several PriceBooks is replaced by its rows.
@@ -38,13 +40,15 @@ WITH billed AS NOT MATERIALIZED (
               AND (c.subscription_version_id, c.offering_version_id, c.charge_source, c.finalized, c.currency, c.unit_price_micros)
                   IS NOT DISTINCT FROM
                   (s.subscription_version_id, s.offering_version_id, s.charge_source, s.finalized, s.currency, s.unit_price_micros)
+              AND c.exact_unit_price_micros IS NOT DISTINCT FROM s.exact_unit_price_micros
            OFFSET 0) AS exact
      UNION ALL
     -- Late charges of earlier months. OFFSET 0 keeps this an index scan per Subscription.
     SELECT b.uid, late.*
       FROM billed AS b
      CROSS JOIN LATERAL (
-           SELECT date_trunc(@unit, c.window_start), c.subscription_version_id, c.offering_version_id, c.charge_source, c.finalized, part.*
+           SELECT date_trunc(@unit, c.window_start), c.subscription_version_id, c.offering_version_id, c.charge_source, c.finalized,
+                  c.exact_unit_price_micros, c.pricebook_id, c.window_start, part.*
              FROM subscription_charges AS c CROSS JOIN LATERAL ({{charge_parts}}) AS part
             WHERE c.cluster_id = @cluster_id AND c.subscription_uid = b.uid
               AND c.window_start BETWEEN b.first_hour AND b.last_hour AND c.window_start < @from
@@ -79,11 +83,12 @@ SELECT CASE WHEN coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'X
        c.subscription_version_id AS version, o.uid AS offering, c.start, c.charge_source AS meter,
        coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') AS currency, coalesce(c.unit_price_micros, 0) AS unit_price,
        c.amount_micros AS amount, trunc(coalesce(c.quantity, 0) * 1e12)::text AS quantity_digits,
-       trunc(coalesce(c.used, 0) * 1e12)::text AS used_digits, NOT c.finalized AS provisional
+       trunc(coalesce(c.used, 0) * 1e12)::text AS used_digits, NOT c.finalized AS provisional,
+       coalesce(c.exact_unit_price_micros::text, '') AS exact_price, coalesce(c.pricebook_id, 0) AS book_id, c.first_hour
   FROM charges AS c
   JOIN offerings AS o ON o.cluster_id = @cluster_id AND o.id = c.offering_version_id
  WHERE (c.finalized OR @provisional::boolean) AND (c.currency <> 'XXX' OR c.amount_micros <> 0)
  UNION ALL
-SELECT uid, record::text, 0, NULL, NULL, '', '', 0, 0, '', '', false
+SELECT uid, record::text, 0, NULL, NULL, '', '', 0, 0, '', '', false, '', 0, NULL
   FROM records
  ORDER BY 1 NULLS FIRST

@@ -88,6 +88,7 @@ const (
 	fieldServiceSubcategory
 	fieldSkuID
 	fieldSkuMeter
+	fieldSkuPriceDetails
 	fieldSkuPriceID
 	fieldTags
 	fieldTenant
@@ -153,7 +154,7 @@ var columns = []Column{
 	{Name: "ServiceSubcategory", field: fieldServiceSubcategory},
 	{Name: "SkuId", field: fieldSkuID},
 	{Name: "SkuMeter", field: fieldSkuMeter},
-	{Name: "SkuPriceDetails"},
+	{Name: "SkuPriceDetails", field: fieldSkuPriceDetails},
 	{Name: "SkuPriceId", field: fieldSkuPriceID},
 	{Name: "SubAccountId", field: fieldUID},
 	{Name: "SubAccountName", field: fieldName},

@@ -1,6 +1,7 @@
 package focus
 
 import (
+	"cmp"
 	"math/big"
 	"strconv"
 	"time"
@@ -34,9 +35,13 @@ func NewDataset(cluster, issuer string, month time.Time) *Dataset {
 // Charge returns the row of a charge.
 func (d *Dataset) Charge(c *Charge) Row {
 	r := d.row(&c.Entry)
-	quantity := c.pricingQuantity()
+	quantity, unit := c.pricingQuantity(), cmp.Or(c.Unit, meter.Lookup(c.Meter).Unit)
 	r[fieldCategory] = category(c.Meter)
-	r[fieldDescription] = string(c.Meter) + " of " + c.Subscription.Offering
+	r[fieldDescription] = string(c.Meter.Meter()) + " of " + c.Subscription.Offering
+	if class := c.Meter.Class(); class != "" {
+		r[fieldDescription] += ", class " + class
+		r[fieldSkuPriceDetails] = Tags(map[string]string{"x_Class": class})
+	}
 	if c.Basis != pricing.BasisUsage {
 		r[fieldDescription] += ", basis " + c.Basis.String()
 	}
@@ -44,9 +49,9 @@ func (d *Dataset) Charge(c *Charge) Row {
 	r[fieldListCost] = formatFixed(new(big.Int).Mul(quantity, big.NewInt(int64(c.UnitPrice))), productScale)
 	r[fieldPricingCategory] = "Standard"
 	r[fieldPricingQuantity] = formatFixed(quantity, quantityScale)
-	r[fieldPricingUnit] = meter.Lookup(c.Meter).Unit
+	r[fieldPricingUnit] = c.Block.unit(unit)
 	r[fieldSkuID] = c.OfferingUID + "/" + string(c.Meter)
-	r[fieldSkuMeter] = string(c.Meter)
+	r[fieldSkuMeter] = string(c.Meter.Meter())
 	r[fieldSkuPriceID] = r[fieldSkuID] // FOCUS requires it to survive a change of price or currency.
 	r[fieldProvisional] = strconv.FormatBool(c.Provisional)
 	if c.Meter == meter.Subscription {
@@ -54,7 +59,7 @@ func (d *Dataset) Charge(c *Charge) Row {
 		return r
 	}
 	r[fieldFrequency] = "Usage-Based"
-	r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(c.used(), quantityScale), r[fieldPricingUnit]
+	r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(c.used(), quantityScale), unit
 	return r
 }
 
@@ -62,7 +67,7 @@ func (d *Dataset) Charge(c *Charge) Row {
 // stored quantity counts a prorated billing interval as a whole one.
 func (c *Charge) pricingQuantity() *big.Int {
 	if c.Meter != meter.Subscription || c.UnitPrice == 0 {
-		return c.Quantity
+		return c.Block.quantity(c.Quantity)
 	}
 	q := new(big.Int).Mul(big.NewInt(int64(c.Amount)), oneUnit)
 	return q.Quo(q, big.NewInt(int64(c.UnitPrice)))

@@ -91,6 +91,9 @@ func compareCharges(a, b Charge) int {
 		cmp.Compare(a.Meter, b.Meter),
 		cmp.Compare(a.Currency, b.Currency),
 		cmp.Compare(a.UnitPrice, b.UnitPrice),
+		cmp.Compare(a.Block.Zeros, b.Block.Zeros),
+		cmp.Compare(a.Block.MonthHours, b.Block.MonthHours),
+		cmp.Compare(a.Unit, b.Unit),
 		cmp.Compare(a.OfferingUID, b.OfferingUID),
 		cmp.Compare(strconv.FormatBool(a.Provisional), strconv.FormatBool(b.Provisional)),
 	)

@@ -57,7 +57,9 @@ type Charge struct {
 
 	OfferingUID string
 	Basis       pricing.Basis
-	UnitPrice   money.Micros // Includes the Offering's margin.
+	Unit        string // Of a custom meter.
+	Block       Block
+	UnitPrice   money.Micros // Of the Block. Includes the Offering's margin.
 	Quantity    *big.Int     // In 10^-12 of the meter's unit; ticks for a fee.
 	Used        *big.Int     // The measured usage, which differs from Quantity on another basis. Nil means Quantity.
 	Provisional bool
