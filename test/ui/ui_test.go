@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/cli/billing"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -53,7 +55,7 @@ func TestPage(t *testing.T) {
 
 	node := command(t, "node", "--test-reporter=spec", "page.test.js")
 	node.Env = append(os.Environ(), "CHROMIUM="+chromium, "PLUGIN="+plugin, "MARKUP="+markup, "SCREENSHOTS="+os.Getenv("SCREENSHOTS"),
-		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN)
+		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN, "CUSTOM_DSN="+custom(t).DSN)
 	run(t, node)
 }
 
@@ -108,5 +110,25 @@ func unusual(t *testing.T) *billingtest.DB {
 		billingtest.Charge{Hour: hour, Meter: "gpuHour", Micros: 1_000_000, Quantity: "30"})
 	db.Measured(hour, "gpuHour", "100")
 	db.Idle(hour, "gpuHour", 10_000_000, "EUR")
+	return db
+}
+
+// custom has a meter with markup in its title and a class, and more meters than a chart shows.
+func custom(t *testing.T) *billingtest.DB {
+	t.Helper()
+	db, start := billingtest.New(t), billingtest.At("2027-01")
+	db.CustomMeter(meter.Custom{Name: "storage", Title: markup, Unit: "GiB-Hours"}, start)
+	names := []string{"storage"}
+	for i := range 14 {
+		names = append(names, fmt.Sprint("meter-", i))
+		db.CustomMeter(meter.Custom{Name: meter.Name(names[i+1]), Unit: "Requests"}, start)
+	}
+	s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "web", CustomMeters: names})
+	db.Charge(s,
+		billingtest.Charge{Hour: start, Hours: 72, Meter: "storage/ssd", Quantity: "3100.123456789", ExactPrice: "134.408602150537", Micros: 416_683},
+		billingtest.Charge{Hour: start, Hours: 48, Meter: "storage/" + markup, ExactPrice: "250000", Micros: 250_000})
+	for i, name := range names[1:] {
+		db.Charge(s, billingtest.Charge{Hour: start, Meter: name, ExactPrice: fmt.Sprint(i+1, "e6"), Micros: int64(i+1) * 1e6})
+	}
 	return db
 }

@@ -6,6 +6,13 @@ type Sums = Record<string, string>;
 /** Values by grouping key, such as {tenant: "acme"}. */
 type Keys = Record<string, string>;
 
+/** A response lists the custom meters that it names in customMeters. */
+interface CustomMeter {
+  name: string;
+  displayName?: string;
+  unit: string;
+}
+
 interface Summary {
   cluster: string;
   total: Sums;
@@ -90,6 +97,7 @@ interface StatementLine {
   period: string;
   kind: string;
   meter: string | null;
+  class?: string;
   adjustmentId: string | null;
   offering: string;
   exactMicros: string;
@@ -105,7 +113,7 @@ interface Explanation {
   total: Sums;
   provisional: Sums;
   meters: Record<string, Sums>;
-  incompleteHours: { from: string; to: string; message: string }[];
+  incompleteHours: { from: string; to: string; meter?: string; message: string }[];
   unmatchedSources: string[];
   charges: Charge[];
   idleShares: IdleShare[];
@@ -122,8 +130,10 @@ interface IdleShare {
 interface Charge {
   hour: string;
   meter: string;
+  class?: string;
   quantity: string;
   unitPriceMicros: string | null;
+  unitPrice?: string;
   currency: string | null;
   amount: Sums;
   final: boolean;
@@ -141,6 +151,7 @@ interface Usage {
   basis: string;
   margin?: { absoluteMicros: string | null; factorMilli: number | null };
   cluster?: { measured: string; unclaimed: string; unrated: string };
+  custom?: { type: string; rate?: string; monthHours?: number };
   allocationCount: number;
   allocations: Allocation[];
 }
@@ -170,7 +181,7 @@ interface View {
   body: Content;
 }
 
-/** The server generates this module from the table of meters. */
+/** The server generates this module from the table of built-in meters. */
 declare module '*/meters.js' {
   export const METERS: Map<string, { name: string; unit: string }>;
 }

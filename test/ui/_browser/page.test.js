@@ -18,8 +18,8 @@ const VIEWS = {
 };
 
 const markup = variable('MARKUP');
-const [tenants, large, unusual] = ['TENANTS_DSN', 'LARGE_DSN', 'UNUSUAL_DSN'].map((name) => new Plugin(variable(name)));
-const [tenantsUI, largeUI, unusualUI] = await prepare().catch(async (error) => {
+const [tenants, large, unusual, custom] = ['TENANTS_DSN', 'LARGE_DSN', 'UNUSUAL_DSN', 'CUSTOM_DSN'].map((name) => new Plugin(variable(name)));
+const [tenantsUI, largeUI, unusualUI, customUI] = await prepare().catch(async (error) => {
   await stopAll();
   throw error;
 });
@@ -33,7 +33,7 @@ async function prepare() {
   await tenants.bytes('close --period 2027-01 --allow ChargesNotFinal');
   await unusual.bytes('adjust --id markup --subscription odd/markup --period 2027-01 --kind credit --amount=-2.01 --currency EUR --reason', markup);
   await unusual.bytes('close --period 2027-01 --allow HoursMissing,ChargesNotFinal,MixedCurrencies --issuer', markup);
-  return Promise.all([tenants, large, unusual].map(async (plugin) => (await plugin.serve()).url));
+  return Promise.all([tenants, large, unusual, custom].map(async (plugin) => (await plugin.serve()).url));
 }
 
 /** Selects columns, counting from the end if negative, and sorts the rows. @param {string[][]} rows @param {...number} indexes */
@@ -173,6 +173,22 @@ test('markup stays text, and amounts stay exact', async (t) => {
   assert.equal((await tiles(page))['On the bill'], amounts);
 });
 
+test('custom meters have their titles, classes and colors', async (t) => {
+  const page = await open(t, `${customUI}#period=2027-01`);
+  const colors = await page.locator('.swatch').evaluateAll((all) => all.map((swatch) => getComputedStyle(swatch).backgroundColor));
+  assert.equal(new Set(colors).size, 13);
+  const legend = await read(page, '.legend li', '.muted, .figure');
+  assert.deepEqual([legend[0], legend[12]], [[markup, '42.00 EUR'], ['3 other meters', '6.00 EUR']]);
+
+  await show(page, 'view=groups&period=2027-01&by=class&where.meter=storage');
+  assert.deepEqual(columns(await read(page), 0, 2), [[`${markup} (${markup})`, '12.00 EUR'], [`${markup} (ssd)`, '30.00 EUR'], ['TOTAL', '42.00 EUR']]);
+  await follow(page, 'tr:has-text("(ssd)") a');
+  await follow(page, 'tbody a');
+  assert.equal(await page.getByLabel('Meter', { exact: false }).first().inputValue(), 'storage/ssd');
+  assert.equal(total(await read(page)), '30.001176 EUR');
+  assert.equal(await page.locator('main img, main b').count(), 0);
+});
+
 test('the keyboard operates the tree, and the URL keeps its state', async (t) => {
   const page = await open(t, tenantsUI);
   const press = async (/** @type {string} */ keys) => {
@@ -296,6 +312,7 @@ test('printing shows all rows and no controls', async (t) => {
 // With SCREENSHOTS set to a directory, save every view for review and for the documentation.
 if (variable('SCREENSHOTS')) {
   const urls = Object.entries(VIEWS).map(([name, state]) => [name, `${tenantsUI}#${state}`]);
+  urls.push(['meters', `${customUI}#period=2027-01`], ['classes', `${customUI}#view=explain&period=2027-01&subscription=acme/web&meter=storage`]);
   for (const [name, url] of [...urls, ['hour', `${unusualUI}#view=explain&subscription=acme/acme-web&period=2027-01-15T10`]]) {
     test(`screenshots of ${name}`, async (t) => {
       const page = await open(t, url);

@@ -1,6 +1,6 @@
 // Requests reports from kubectl finops ui. URLs are relative, so they carry its token.
 
-import { capitalized } from './names.js';
+import { addMeters, capitalized } from './names.js';
 import { MONTH } from './periods.js';
 
 const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
@@ -68,6 +68,7 @@ async function report(resource, query) {
   const cached = cache.get(address);
   if (cached && cached.expires > Date.now()) return cached.body;
   const body = await request(address, (response) => (resource === 'exports' ? response.text() : response.json()), requests.signal);
+  addMeters(body.customMeters);
   cache.set(address, { expires: Date.now() + CACHE_MILLISECONDS, body });
   if (cache.size > CACHE_SIZE) cache.delete([...cache.keys()][0]);
   return body;

@@ -4,13 +4,24 @@ import { h } from './dom.js';
 import { figure } from './figures.js';
 import { param } from './location.js';
 import { abs, currenciesByUse, grouped, micros, rounded, sum, toUnits } from './money.js';
-import { METERS, count, keyName, valueName } from './names.js';
+import { BUILT_IN, count, keyName, valueName } from './names.js';
 import { MONTH, parts, periodName } from './periods.js';
 import { select } from './widgets.js';
 
 // These are distinct on both themes' backgrounds.
 const COLORS = ['#4c7fe8', '#2bb3a3', '#f0a83a', '#9a6fe0', '#e8718d', '#7cb950', '#56b8e6'];
 const GRAY = '#98a2b3';
+const MAX_METERS = 12;
+
+/**
+ * Returns the color at a position, which can be any. Past COLORS, hues advance by the golden
+ * angle and alternate in lightness, so that neighbors differ.
+ * @param {number} i
+ */
+const colorAt = (i) => COLORS[i] ?? `hsl(${Math.round(15 + (i - COLORS.length) * 137.5) % 360}, 55%, ${i % 2 ? 42 : 68}%)`;
+
+/** Built-in meters keep their colors, and custom ones follow by name. @param {(string | undefined)[]} values */
+const meterOrder = (values) => [...new Set([...BUILT_IN, ...values.filter(Boolean).sort()])];
 
 /**
  * @typedef {object} Point
@@ -28,14 +39,16 @@ function seriesOf(points, key, currency) {
   const all = [...Map.groupBy(points.filter((p) => currency in p.sums), (p) => p.value)]
     .map(([value, points]) => ({ value: /** @type {string | undefined} */ (value), name: valueName(key, value), points, total: total(points) }))
     .sort((a, b) => (abs(a.total) > abs(b.total) ? -1 : 1));
-  if (all.length > COLORS.length + 1) {
-    const rest = all.splice(COLORS.length);
+  const shown = key === 'meter' ? MAX_METERS : COLORS.length;
+  if (all.length > shown + 1) {
+    const rest = all.splice(shown);
     const points = rest.flatMap((series) => series.points);
     all.push({ value: undefined, name: count(rest.length, `other ${keyName(key).toLowerCase()}`), points, total: total(points) });
   }
+  const meters = meterOrder(all.map((series) => series.value));
   return all.map((series, i) => {
     const byTime = Map.groupBy(series.points, (p) => p.time);
-    const color = COLORS[key === 'meter' ? [...METERS.keys()].indexOf(series.value ?? '') : i] ?? GRAY;
+    const color = key === 'meter' ? (series.value ? colorAt(meters.indexOf(series.value)) : GRAY) : COLORS[i] ?? GRAY;
     return { ...series, color, at: (/** @type {string} */ time) => total(byTime.get(time) ?? []) };
   });
 }

@@ -4,7 +4,7 @@
 import { context } from './api.js';
 import { h } from './dom.js';
 import { filters, go, param, where } from './location.js';
-import { keyName, valueName } from './names.js';
+import { keyName, meterName, sourceOf, valueName } from './names.js';
 import { card, chip, empty, select } from './widgets.js';
 
 const LABEL_KEYS = ['label', 'namespace-label'];
@@ -14,8 +14,11 @@ export const defaultKey = () => (context.namespaces ? 'subscription' : 'namespac
 
 export const selectedKey = () => param('by') || defaultKey();
 
-/** Returns the keys to request. */
-export const requestedKeys = () => [...new Set([...Object.keys(filters()), selectedKey()])];
+/** Returns the keys to request. Classes of different meters are unrelated, so a class comes with its meter. */
+export const requestedKeys = () => [...new Set([...Object.keys(filters()), ...(selectedKey() === 'class' ? ['meter'] : []), selectedKey()])];
+
+/** Returns the name of a group under the selected key. @param {Keys} keys @param {Record<string, string>} names */
+export const groupName = (keys, names) => (selectedKey() === 'class' ? meterName(sourceOf(keys)) : valueName(selectedKey(), keys[selectedKey()], names));
 
 /** @template {{keys: Keys}} Item @param {Item[]} items */
 export function matching(items) {

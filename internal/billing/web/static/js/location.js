@@ -1,6 +1,7 @@
 // The page's state is the URL fragment, such as #view=groups&period=2027-01&by=meter&where.tenant=acme.
 
 import { context } from './api.js';
+import { sourceOf } from './names.js';
 import { DAY, MONTH } from './periods.js';
 
 const WHERE = 'where.';
@@ -54,6 +55,6 @@ export function remember(changes) {
  */
 export function explanationLink({ day, ...keys }, within, scope) {
   const period = day && within.length < DAY ? day : within;
-  if (keys.subscription) return link('explain', { period, subscription: keys.subscription, meter: keys.meter || undefined });
+  if (keys.subscription) return link('explain', { period, subscription: keys.subscription, meter: sourceOf(keys) || undefined });
   return link('groups', { period, by: 'subscription', ...scope, ...where(keys) });
 }

@@ -67,6 +67,16 @@ export function rounded(amount, currency) {
 /** Separates the thousands of a decimal. @param {string} decimal */
 export const grouped = (decimal) => decimal.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
 
+/**
+ * Shortens a quantity or price to six decimals or, if it is smaller, to six significant digits.
+ * It truncates, like the reports, and marks that with an ellipsis.
+ * @param {string} decimal
+ */
+export function shortened(decimal) {
+  const kept = decimal.match(/^-?0\.0*\d{0,6}|^-?\d+(\.\d{0,6})?/)?.[0] ?? decimal;
+  return grouped(kept) + (/[1-9]/.test(decimal.slice(kept.length)) ? '…' : '');
+}
+
 /** Returns the micros of a decimal with at most six decimals. @param {string} decimal */
 export function parse(decimal) {
   const [whole, decimals = ''] = decimal.split('.');

@@ -7,8 +7,26 @@ export { METERS };
 /** @param {string} text */
 export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Only adjustments can lack a meter. @param {string} meter */
-export const meterName = (meter) => METERS.get(meter)?.name ?? (meter || 'Adjustments');
+/** The fee and the built-in meters. METERS also gets the custom ones that reports describe. */
+export const BUILT_IN = [...METERS.keys()];
+
+/** @param {CustomMeter[]} meters */
+export function addMeters(meters = []) {
+  for (const { name, displayName, unit } of meters) METERS.set(name, { name: displayName || name, unit });
+}
+
+/** Returns a meter with its class, such as storage/ssd. @param {{meter?: string | null, class?: string}} of */
+export const sourceOf = (of) => (of.meter && of.class ? `${of.meter}/${of.class}` : of.meter ?? '');
+
+/** Returns the meter of a source, without its class. @param {string} source */
+export const meterOf = (source) => source.split('/', 1)[0];
+
+/** Returns text such as "CPU" or "Block storage (ssd)". Only adjustments can lack a meter. @param {string} source */
+export function meterName(source) {
+  const meter = meterOf(source);
+  const name = METERS.get(meter)?.name ?? (meter || 'Adjustments');
+  return meter === source ? name : `${name} (${source.slice(meter.length + 1)})`;
+}
 
 /** @param {string} key */
 export const keyName = (key) => capitalized(key.replace('namespace-label', 'namespace label').replace(':', ' '));
@@ -23,4 +41,4 @@ export function valueName(key, value, names) {
 }
 
 /** Returns text such as "1,200 rows". @param {number} n @param {string} noun */
-export const count = (n, noun) => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : 's'}`;
+export const count = (n, noun) => `${n.toLocaleString('en')} ${noun}${n === 1 ? '' : noun.endsWith('s') ? 'es' : 's'}`;

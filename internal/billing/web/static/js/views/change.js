@@ -4,10 +4,10 @@ import { getDiff, isCurrentMonth } from '../api.js';
 import { csvFile, keyFields } from '../csv.js';
 import { h } from '../dom.js';
 import { figure, trend } from '../figures.js';
-import { filterChips, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
+import { filterChips, groupName, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
 import { explanationLink, filters, link, month, where } from '../location.js';
 import { sum } from '../money.js';
-import { keyName, valueName } from '../names.js';
+import { BUILT_IN, keyName } from '../names.js';
 import { addMonths, periodName } from '../periods.js';
 import { table } from '../table.js';
 import { card, deferred, download, noCharges, notice, row } from '../widgets.js';
@@ -18,7 +18,7 @@ export function changeView() {
   return {
     title: 'Change',
     subtitle: `${periodName(after)} against ${periodName(before)}`,
-    controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter']),
+    controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter', 'class']),
     body: [
       isCurrentMonth(after) && notice(`${periodName(after)} is not over. Its charges so far are compared with all of ${periodName(before)}.`),
       labelPrompt() || deferred(() => changes(before, after)),
@@ -26,9 +26,9 @@ export function changeView() {
   };
 }
 
-/** Links to a change by Subscription, then by meter, and finally to the charges. @param {Keys} keys @param {string} period */
+/** Links to a change by Subscription, then by meter and class, and finally to the charges. @param {Keys} keys @param {string} period */
 function detailLink(keys, period) {
-  const by = ['subscription', 'meter'].find((key) => !(key in keys));
+  const by = ['subscription', 'meter', ...(keys.meter && !BUILT_IN.includes(keys.meter) ? ['class'] : [])].find((key) => !(key in keys));
   return by ? link('change', { by, ...where(keys) }) : explanationLink(keys, period);
 }
 
@@ -38,7 +38,7 @@ async function changes(before, after) {
   const diff = await getDiff({ period: after, compare: before, by: keys.join(',') });
   const items = matching(diff.items);
   const total = (/** @type {keyof Change} */ field) => sum(items.map((item) => item[field]));
-  const name = (/** @type {{keys: Keys}} */ item) => valueName(key, item.keys[key], diff.names);
+  const name = (/** @type {{keys: Keys}} */ item) => groupName(item.keys, diff.names);
   const chips = filterChips(diff.names);
 
   /** @param {'before' | 'after'} field @param {string} period @returns {import('../table.js').Column<Diff['items'][number]>} */

@@ -2,8 +2,8 @@
 
 import { h } from '../dom.js';
 import { figure } from '../figures.js';
-import { exact, grouped } from '../money.js';
-import { METERS, count, meterName } from '../names.js';
+import { exact, grouped, shortened } from '../money.js';
+import { BUILT_IN, METERS, count, meterName, sourceOf } from '../names.js';
 import { table } from '../table.js';
 import { badge, card, cardTitle, facts, notice } from '../widgets.js';
 
@@ -14,15 +14,19 @@ const unrounded = (micros, currency) => figure(micros && currency ? { [currency]
 export function computation({ meter, steps, ...charge }) {
   const { fee, usage } = steps ?? {};
   const { factorMilli, absoluteMicros } = usage?.margin ?? {};
+  const { rate, monthHours } = usage?.custom ?? {};
+  const quantity = BUILT_IN.includes(meter) ? grouped : shortened;
+  const price = (/** @type {string} */ decimal) => h('span', { title: decimal }, `${shortened(decimal)} ${charge.currency}`);
   return card(
-    h('div', { class: 'row' }, h('h2', {}, meterName(meter)), charge.final ? badge('Final', 'muted') : badge('Provisional', 'warn')),
+    h('div', { class: 'row' }, h('h2', {}, meterName(sourceOf({ meter, ...charge }))), charge.final ? badge('Final', 'muted') : badge('Provisional', 'warn')),
     facts({
       Amount: figure(charge.amount, undefined, { unrounded: true }),
-      Quantity: `${grouped(charge.quantity)} ${METERS.get(meter)?.unit ?? ''}`,
-      'Unit price': charge.unitPriceMicros && unrounded(charge.unitPriceMicros, charge.currency),
+      Quantity: `${quantity(charge.quantity)} ${METERS.get(meter)?.unit ?? ''}`,
+      'Unit price': charge.unitPrice ? price(charge.unitPrice) : charge.unitPriceMicros && unrounded(charge.unitPriceMicros, charge.currency),
+      'PriceBook rate': rate && [price(rate), !!monthHours && ` per month of ${monthHours} hours`],
       Offering: steps?.offering,
       'Fee period': fee && `${fee.period}, aligned to ${fee.alignment}`,
-      Basis: usage?.basis,
+      Basis: usage?.custom?.type ?? usage?.basis,
       Margin: absoluteMicros ? `Rate + ${exact(BigInt(absoluteMicros))}` : typeof factorMilli === 'number' && `Rate × ${(factorMilli / 1000).toFixed(3)}`,
     }),
     !!fee?.proratedSeconds && h('p', {}, `The first period is prorated to the ${count(fee.proratedSeconds, 'second')} since activation.`),
@@ -33,19 +37,19 @@ export function computation({ meter, steps, ...charge }) {
 }
 
 /** @param {Usage} usage */
-function workloads({ allocations, allocationCount, margin, cluster }) {
+function workloads({ allocations, allocationCount, margin, cluster, custom }) {
   return [
     allocations.length > 0 && table({
       rows: allocations,
       plain: true,
       columns: [
-        { title: 'Workload', cell: (a) => a.workload ?? '(other namespace)' },
+        { title: 'Workload', cell: (a) => (custom?.type === 'Declared' ? 'Declared quantity' : a.workload ?? '(other namespace)') },
         { title: 'Seconds', kind: 'number wide', cell: (a) => a.billableSeconds.toLocaleString('en') },
         allocations.some((a) => a.used) && { title: 'Used', kind: 'number wide', cell: (a) => grouped(a.used ?? '–') },
         allocations.some((a) => a.used) && { title: 'Requested', kind: 'number wide', cell: (a) => grouped(a.requested ?? '–') },
-        { title: 'Quantity', kind: 'number wide', cell: (a) => grouped(a.quantity) },
-        margin && { title: 'PriceBook rate', kind: 'number wide', cell: (a) => unrounded(a.rateMicros, a.currency) },
-        { title: 'Unit price', kind: 'number wide', cell: (a) => unrounded(a.unitPriceMicros, a.currency) },
+        { title: 'Quantity', kind: 'number wide', cell: (a) => (custom ? shortened : grouped)(a.quantity) },
+        margin && !custom && { title: 'PriceBook rate', kind: 'number wide', cell: (a) => unrounded(a.rateMicros, a.currency) },
+        !custom && { title: 'Unit price', kind: 'number wide', cell: (a) => unrounded(a.unitPriceMicros, a.currency) },
         { title: 'Amount', kind: 'number', cell: (a) => unrounded(a.amountMicros, a.currency) },
       ],
     }),

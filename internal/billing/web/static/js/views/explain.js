@@ -3,11 +3,11 @@
 import { getExplanation, getExportText, getGroups } from '../api.js';
 import { stackedChart } from '../chart.js';
 import { parseCSV } from '../csv.js';
-import { h } from '../dom.js';
+import { fill, h } from '../dom.js';
 import { figure, provisionalNote, tile, tiles } from '../figures.js';
 import { amended, link, param, period } from '../location.js';
 import { currencies, minus, parse, sum } from '../money.js';
-import { METERS, capitalized, meterName } from '../names.js';
+import { BUILT_IN, capitalized, meterName, meterOf, sourceOf } from '../names.js';
 import { DAY, HOUR, MONTH, periodName, startsMonth } from '../periods.js';
 import { table } from '../table.js';
 import { card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
@@ -15,28 +15,42 @@ import { FORECAST_METHOD } from './budgets.js';
 import { computation, idleShares } from './computation.js';
 
 const MAX_NOTICES = 5;
+const MAX_COLUMNS = 7;
 
 /** @returns {View} */
 export function explainView() {
   const [within, meter] = [period(), param('meter') ?? ''];
   const outer = [MONTH, DAY].filter((length) => length < within.length).map((length) => within.slice(0, length));
+  const picker = h('div');
+  /** Offers the custom meters and classes of the Subscription. @param {string[]} sources */
+  function offer(sources) {
+    const all = new Set([...BUILT_IN, ...[...sources, meter].filter(Boolean).flatMap((source) => [meterOf(source), source]).sort()]);
+    fill(picker, select('Meter', 'meter', meter, [['', 'All'], ...[...all].map((source) => [source, meterName(source)])]));
+  }
+  offer([]);
   return {
     title: 'Explanation',
     subtitle: periodName(within),
     controls: [
       outer.map((p) => h('a', { href: amended({ period: p }) }, `‹ ${periodName(p)}`)),
-      select('Meter', 'meter', meter, [['', 'All'], ...[...METERS].map(([value, { name }]) => [value, name])]),
+      picker,
     ],
-    body: deferred(() => explanation(param('subscription'), within, meter)),
+    body: deferred(() => explanation(param('subscription'), within, meter, offer)),
   };
 }
 
-/** @param {string | undefined} subscription @param {string} period @param {string} meter */
-async function explanation(subscription, period, meter) {
+/**
+ * @param {string | undefined} subscription @param {string} period
+ * @param {string} meter A meter with an optional class, or "" for all.
+ * @param {(sources: string[]) => void} offer Receives the sources on the Subscription's bill.
+ */
+async function explanation(subscription, period, meter, offer) {
   const report = await getExplanation({ subscription, period, meter });
   // An explanation has only charges. The bill adds the adjustments and the forecast.
-  const bill = await getGroups({ subscription: report.uid, period, by: 'subscription,meter' });
-  const own = bill.items.filter(({ keys }) => keys.subscription === report.uid && (!meter || keys.meter === meter));
+  const bill = await getGroups({ subscription: report.uid, period, by: 'subscription,meter,class' });
+  const groups = bill.items.filter(({ keys }) => keys.subscription === report.uid);
+  if (groups.some(({ keys }) => keys.meter && !BUILT_IN.includes(keys.meter))) offer(groups.map((g) => sourceOf(g.keys)));
+  const own = groups.filter(({ keys }) => !meter || keys.meter === meter || sourceOf(keys) === meter);
   const billed = sum(own.map((g) => g.total));
   // Adjustments that cancel out leave no difference, so a statement's line asks for them.
   const isAdjusted = startsMonth(period) && (currencies(minus(billed, report.total)).length > 0 || !!param('adjustments'));
@@ -65,7 +79,7 @@ async function explanation(subscription, period, meter) {
 function notices(report) {
   const all = [
     ...report.unmatchedSources.map((source) => `The usage source ${source} matched no workload.`),
-    ...report.incompleteHours.map((hours) => `${periodName(hours.from)} until ${periodName(hours.to)}: ${hours.message}.`),
+    ...report.incompleteHours.map((hours) => `${periodName(hours.from)} until ${periodName(hours.to)}${hours.meter ? `, ${meterName(hours.meter)}` : ''}: ${hours.message}.`),
   ];
   if (all.length <= MAX_NOTICES) return all.map((text) => notice(text));
   return h('details', { class: 'notice' }, h('summary', {}, `${all.length} warnings about missing usage`), all.map((text) => h('p', {}, text)));
@@ -94,8 +108,9 @@ function charges(report, period, selected) {
   if (period.length === HOUR) return report.charges.map(computation);
 
   const [unit, length] = period.length === MONTH ? ['Day', DAY] : ['Hour', HOUR];
-  const points = report.charges.map((c) => ({ time: c.hour.slice(0, length), value: c.meter, sums: c.amount }));
-  const meters = [...new Set([...METERS.keys(), ...Object.keys(report.meters)])].filter((meter) => meter in report.meters);
+  const points = report.charges.map((c) => ({ time: c.hour.slice(0, length), value: selected ? sourceOf(c) : c.meter, sums: c.amount }));
+  const byMeter = Map.groupBy(points, (p) => p.value); // By class, if a meter is selected.
+  const meters = [...new Set([...BUILT_IN, ...[...byMeter.keys()].sort()])].filter((meter) => byMeter.has(meter));
   const explain = (/** @type {string} */ time, meter = selected) => link('explain', { subscription: report.uid, period: time, meter: meter || undefined });
   /** @param {string} title @param {Sums} total @param {string} [meter] @returns {import('../table.js').Column<[string, typeof points]>} */
   const column = (title, total, meter) => ({
@@ -110,7 +125,8 @@ function charges(report, period, selected) {
       plain: true,
       columns: [
         { title: unit, cell: ([time]) => h('a', { href: explain(time) }, periodName(time)), total: 'Total' },
-        ...(meters.length > 1 ? meters : []).map((meter) => column(meterName(meter), report.meters[meter], meter)),
+        ...(meters.length > 1 && meters.length <= MAX_COLUMNS ? meters : []).map((meter) =>
+          column(meterName(meter), sum(byMeter.get(meter)?.map((p) => p.sums) ?? []), meter)),
         column('Total', report.total),
       ],
     }));
@@ -124,7 +140,7 @@ function forecast(meters) {
     rows: meters,
     plain: true,
     columns: [
-      { title: 'Meter', cell: (g) => meterName(g.keys.meter), total: 'Total' },
+      { title: 'Meter', cell: (g) => meterName(sourceOf(g.keys)), total: 'Total' },
       column('To date', (g) => g.total),
       column('Still expected', (g) => minus(g.forecast ?? {}, g.total), 'number wide'),
       column('Forecast', (g) => g.forecast),

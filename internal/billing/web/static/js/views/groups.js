@@ -4,10 +4,10 @@ import { getGroups } from '../api.js';
 import { csvFile, keyFields } from '../csv.js';
 import { h } from '../dom.js';
 import { figure, shareOf } from '../figures.js';
-import { filterChips, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
+import { filterChips, groupName, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
 import { explanationLink, month, param, period } from '../location.js';
 import { sum } from '../money.js';
-import { keyName, valueName } from '../names.js';
+import { keyName } from '../names.js';
 import { periodName } from '../periods.js';
 import { table } from '../table.js';
 import { card, chip, deferred, download, noCharges, row } from '../widgets.js';
@@ -16,7 +16,7 @@ import { card, chip, deferred, download, noCharges, row } from '../widgets.js';
 export const groupsView = () => ({
   title: 'Breakdown',
   subtitle: periodName(period()),
-  controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter', 'day']),
+  controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter', 'class', 'day']),
   body: labelPrompt() || deferred(groups),
 });
 
@@ -28,7 +28,7 @@ async function groups() {
   const total = sum(items.map((g) => g.total));
   const share = shareOf(items.map((g) => g.total), total);
   const explain = (/** @type {Group} */ g) => explanationLink(g.keys, within, { subtree, namespace });
-  const name = (/** @type {Group} */ g) => valueName(key, g.keys[key], bill.names);
+  const name = (/** @type {Group} */ g) => groupName(g.keys, bill.names);
   const chips = [
     ...(within === month() ? [] : [chip(periodName(within), { period: month() })]),
     ...(subtree ? [chip(`${bill.names[subtree] ?? 'One Subscription'} and its children`, { subtree: undefined })] : []),

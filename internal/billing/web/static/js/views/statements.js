@@ -5,7 +5,7 @@ import { h } from '../dom.js';
 import { amount, figure } from '../figures.js';
 import { link, month, param } from '../location.js';
 import { parse, sum } from '../money.js';
-import { capitalized, meterName } from '../names.js';
+import { capitalized, meterName, sourceOf } from '../names.js';
 import { DAY, periodName } from '../periods.js';
 import { table } from '../table.js';
 import { card, deferred, empty, facts, notice } from '../widgets.js';
@@ -53,14 +53,14 @@ async function list(period) {
 /** Returns text such as "CPU" or "Credit outage-17, CPU (December 2026)". @param {StatementLine} line @param {Statement} statement */
 function describe(line, statement) {
   const kind = KINDS.get(line.kind) ?? [capitalized(line.kind), line.adjustmentId].filter(Boolean).join(' ');
-  const text = [kind, line.meter && meterName(line.meter)].filter(Boolean).join(', ');
+  const text = [kind, line.meter && meterName(sourceOf(line))].filter(Boolean).join(', ');
   return line.period === statement.period ? text : `${text} (${periodName(line.period)})`;
 }
 
 /** @param {Statement} s */
 function paper(s) {
   const explain = (/** @type {StatementLine} */ line) => link('explain', line.kind === 'charge'
-    ? { subscription: line.uid, period: line.period, meter: line.meter ?? undefined }
+    ? { subscription: line.uid, period: line.period, meter: sourceOf(line) || undefined }
     : { subscription: line.uid, period: s.period, adjustments: 'true' });
   return h('article', { class: 'card stack paper' },
     h('div', { class: 'row spread' }, h('h2', {}, 'Statement'), h('strong', {}, s.issuer)),
