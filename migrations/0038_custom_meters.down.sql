@@ -166,5 +166,6 @@ ALTER TABLE subscription_charges
     DROP CONSTRAINT source_is_known,
     ADD CONSTRAINT source_is_known CHECK (
         charge_source IN ('subscription', 'cpuHour', 'gpuHour', 'ramGbHour', 'pvGbHour', 'networkGb'));
+ALTER TABLE allocation_hours DROP COLUMN no_cpu_rows, DROP COLUMN no_memory_rows;
 ALTER TABLE pricebooks DROP COLUMN custom_rates;
 DROP TABLE custom_usage, custom_meter_hours, custom_meters;

@@ -68,6 +68,12 @@ CREATE TABLE custom_usage (
 -- The history of declared quantities.
 CREATE INDEX subscriptions_with_quantities ON subscriptions (cluster_id, uid, id) WHERE spec ? 'quantities';
 
+-- Final allocations with memory but no CPU usage, and the reverse.
+ALTER TABLE allocation_hours
+    ADD COLUMN no_cpu_rows BIGINT NOT NULL DEFAULT 0,
+    ADD COLUMN no_memory_rows BIGINT NOT NULL DEFAULT 0,
+    ADD CONSTRAINT mismeasured_rows_not_negative CHECK (no_cpu_rows >= 0 AND no_memory_rows >= 0);
+
 -- The custom rates in force, as [{"meter", "class", "price", "perMonth"}].
 ALTER TABLE pricebooks ADD COLUMN custom_rates JSONB;
 

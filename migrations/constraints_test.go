@@ -234,6 +234,7 @@ var violations = map[string][]violation{
 	"cpu_average_is_known":          {{"", "allocation_hours", record{"cpu_average": "peak"}}},
 	"name_matching_is_known":        {{"", "allocation_hours", record{"name_matching": 2}}},
 	"doubt_is_known":                {{"", "allocation_hours", record{"doubt": ""}}},
+	"mismeasured_rows_not_negative": {{"", "allocation_hours", record{"no_cpu_rows": -1}}, {"", "allocation_hours", record{"no_memory_rows": -1}}},
 	"gpu_rows_not_negative":         {{"", "allocation_hours", record{"idle_gpu_rows": -1}}, {"", "allocation_hours", record{"dropped_gpu_rows": -1}}},
 	"day_has_rows":                  {{"", "allocation_days", record{"row_count": 0}}},
 	"spec_is_object":                {{"", "offerings", record{"spec": "text"}}, {"", "subscriptions", record{"spec": []int{}}}},

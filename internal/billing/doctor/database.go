@@ -2,13 +2,17 @@ package doctor
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 func (c *checker) schema(context.Context) Check {
@@ -38,8 +42,27 @@ func (c *checker) readFindings(ctx context.Context) (findings []audit.Finding, e
 }
 
 // missingHours reports gaps in the collected usage: findings without a Subscription UID.
-func (c *checker) missingHours(context.Context) Check {
-	return c.summarize("no usage is missing", func(f audit.Finding) bool { return f.UID == "" })
+// Without gaps, it reports the rows of the last day that OpenCost mismeasured.
+func (c *checker) missingHours(ctx context.Context) Check {
+	check := c.summarize("no usage is missing", func(f audit.Finding) bool { return f.UID == "" })
+	if check.Status != OK {
+		return check
+	}
+	const day = 24 * time.Hour
+	counts, err := postgres.ChargedMismeasurements(ctx, c.Store.Pool, c.Store.ClusterID, postgres.Hours{First: c.Now.Add(-day), End: c.Now})
+	if err != nil {
+		return unreadable(err)
+	}
+	var problems, remedies []string
+	for kind, m := range collection.Mismeasurements {
+		if counts[kind] > 0 {
+			problems, remedies = append(problems, fmt.Sprintf("%s (allocations: %d)", m.Problem, counts[kind])), append(remedies, m.Remedy)
+		}
+	}
+	if len(problems) > 0 {
+		return newCheck(Warn, strings.Join(remedies, " "), "in the last 24 hours, OpenCost reported %s", strings.Join(problems, ", and "))
+	}
+	return check
 }
 
 // chargeLag reports the findings about the charges of individual Subscriptions.

@@ -3,6 +3,7 @@ package statements
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,13 +15,21 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
-// ReasonNoUsage is a warning: a Subscription pays for usage in hours that OpenCost
-// reported as empty, or that precede the first collection.
-const ReasonNoUsage = "NoUsage"
+// Warnings about the usage data.
+const (
+	// ReasonNoUsage means that a Subscription pays for usage in hours that monitoring
+	// reported as empty, or that precede the first collection.
+	ReasonNoUsage = "NoUsage"
+
+	// ReasonUsageMismeasured means that OpenCost reported allocations with memory but no
+	// CPU usage, or the reverse.
+	ReasonUsageMismeasured = "UsageMismeasured"
+)
 
 // checkCompleteness prevents invoicing the month while charges or usage are missing,
 // doubled or provisional (still changeable). It adds each problem to d as a blocker,
@@ -49,7 +58,13 @@ func (d *draft) checkCompleteness(ctx context.Context, snap *report.Snapshot, un
 			d.blockOn(ReasonChargesNotFinal, f)
 		}
 	}
-	return d.checkUsage(ctx, snap, usage)
+	if err := d.checkUsage(ctx, snap, usage); err != nil {
+		return err
+	}
+	if err := d.checkCustomMeters(ctx, snap); err != nil {
+		return err
+	}
+	return d.checkMismeasured(ctx, snap)
 }
 
 func (d *draft) blockOn(reason string, f audit.Finding) {
@@ -146,4 +161,17 @@ func (d *draft) checkUsage(ctx context.Context, snap *report.Snapshot, findings 
 		}
 	}
 	return nil
+}
+
+func (d *draft) checkMismeasured(ctx context.Context, snap *report.Snapshot) error {
+	counts, err := postgres.ChargedMismeasurements(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: d.Month.From, End: d.Month.To})
+	for kind, m := range collection.Mismeasurements {
+		if counts[kind] > 0 {
+			d.warnings = append(d.warnings, bill.Blocker{
+				Reason: ReasonUsageMismeasured, Subject: string(m.Meter),
+				Message: fmt.Sprintf("OpenCost reported %s (allocations: %d). %s", m.Problem, counts[kind], m.Remedy),
+			})
+		}
+	}
+	return err
 }

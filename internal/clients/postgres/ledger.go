@@ -39,8 +39,8 @@ type HourRecord struct {
 	// Rows is the number of stored rows, if the caller knows it. Otherwise they are counted.
 	Rows *int64
 
-	// Corrections counts anomalies in the hour's final rows. Only those of GPUs are
-	// stored: GPUs without usage (idle), and usage without GPUs (dropped).
+	// Corrections counts anomalies in the hour's final rows. Only GPUs without usage
+	// (idle), usage without GPUs (dropped) and mismeasured rows are stored.
 	Corrections collection.Corrections
 
 	// Rules say how to interpret the CPU averages and workload names of the rows just
@@ -71,6 +71,7 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 		"failures": failures, "last_error": lastError, "late_changes": r.Late, "updated_at": at,
 		"cpu_average": average, "name_matching": matching, "doubt": string(r.Doubt), "row_count": r.Rows,
 		"idle_gpu_rows": r.Corrections.IdleGPUs, "dropped_gpu_rows": r.Corrections.DroppedGPUs,
+		"no_cpu_rows": r.Corrections.Mismeasured[collection.NoCPU], "no_memory_rows": r.Corrections.Mismeasured[collection.NoMemory],
 	}))
 }
 

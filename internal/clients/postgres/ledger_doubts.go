@@ -48,6 +48,8 @@ type LedgerTotals struct {
 	// These count final usage rows: those that OpenCost later reported differently,
 	// those with GPUs but no GPU usage, and those with GPU usage but no GPUs.
 	LateChanges, IdleGPURows, DroppedGPURows int64
+
+	Mismeasured collection.MismeasuredRows
 }
 
 // SumLedger returns the totals of a scope.
@@ -56,6 +58,7 @@ func SumLedger(ctx context.Context, db DB, s Scope) (LedgerTotals, error) {
 		Doubt                                           collection.Doubt
 		Provisional                                     bool
 		Hours, LateChanges, IdleGPURows, DroppedGPURows int64
+		Mismeasured                                     []int64
 	}
 	t := LedgerTotals{Incomplete: map[collection.Doubt]int64{}}
 	q := NewQuery(fmt.Sprintf("sum the ledger of cluster %q", s.ClusterID), sqlFile("ledger_totals"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID, "aggregation": s.Aggregation})
@@ -63,6 +66,9 @@ func SumLedger(ctx context.Context, db DB, s Scope) (LedgerTotals, error) {
 		t.LateChanges += g.LateChanges
 		t.IdleGPURows += g.IdleGPURows
 		t.DroppedGPURows += g.DroppedGPURows
+		for kind, rows := range g.Mismeasured {
+			t.Mismeasured[kind] += rows
+		}
 		switch {
 		case g.Doubt == "":
 		case g.Provisional:
@@ -73,4 +79,17 @@ func SumLedger(ctx context.Context, db DB, s Scope) (LedgerTotals, error) {
 		return nil
 	})
 	return t, err
+}
+
+// ChargedMismeasurements counts the mismeasured final rows of some hours. It leaves out the
+// kinds whose meter has no charge in those hours, because they cost nothing.
+func ChargedMismeasurements(ctx context.Context, db DB, clusterID string, hours Hours) (counts collection.MismeasuredRows, _ error) {
+	meters := make([]string, len(counts))
+	for kind := range meters {
+		meters[kind] = string(collection.Mismeasurements[kind].Meter)
+	}
+	rows, err := All[int64](ctx, db, NewQuery("count the mismeasured allocations", sqlFile("charged_mismeasurements"),
+		pgx.StrictNamedArgs{"cluster_id": clusterID, "first_hour": hours.First, "end_hour": hours.End, "meters": meters}))
+	copy(counts[:], rows)
+	return counts, err
 }

@@ -30,6 +30,9 @@ const (
 	// ReasonGPUUsageDropped reports GPU usage of workloads with a GPU count of zero.
 	ReasonGPUUsageDropped = "GPUUsageDropped"
 
+	// ReasonUsageMismeasured reports allocations with memory but no CPU usage, or the reverse.
+	ReasonUsageMismeasured = "UsageMismeasured"
+
 	// ReasonAggregationTooCoarse reports an aggregation that merges pods.
 	ReasonAggregationTooCoarse = "AggregationTooCoarse"
 

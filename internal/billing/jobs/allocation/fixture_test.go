@@ -309,7 +309,7 @@ func defaultWorkloads(h time.Time) []string {
 	return []string{
 		fmt.Sprintf("shop/web-1/app web %d.25", n),
 		fmt.Sprintf("shop/web-2/app web 0.%05d", n+1),
-		fmt.Sprintf("ml/train/cuda job %d", n%3),
+		fmt.Sprintf("ml/train/cuda job %d", n%3+1),
 	}
 }
 

@@ -192,7 +192,7 @@ func TestUnbilledGPUs(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			w := newFixture(t)
-			w.opencost.respond(9, edited(9, `"minutes"`, tc.fields+`,"minutes"`))
+			w.opencost.respond(9, edited(9, `"cpuCoreUsageAverage":0`, tc.fields+`,"cpuCoreUsageAverage":1`))
 			w.collect(9, 10, 10)
 			w.wantHour(9, "final 1 1", tc.reasons...)
 			if got := w.list("SELECT sum(idle_gpu_rows) || ' ' || sum(dropped_gpu_rows) FROM allocation_hours")[0]; got != tc.counts {
@@ -204,6 +204,21 @@ func TestUnbilledGPUs(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestMismeasuredRows(t *testing.T) {
+	w := newFixture(t)
+	w.opencost.respond(9, items(at(9), "shop/web-1/app web 1", "batch/job-1/run job 0", "batch/job-2/run job 0"))
+	w.collect(9, 10, 10)
+	w.wantHour(9, "final 3 3", "UsageMismeasured")
+	if got := w.list("SELECT sum(no_cpu_rows) || ' ' || sum(no_memory_rows) FROM allocation_hours")[0]; got != "2 0" {
+		t.Errorf("rows without CPU and without memory: got %s, want 2 0", got)
+	}
+	for _, e := range w.events() {
+		if !strings.Contains(e, `examples/meters. Allocations: 2, first "batch/job-1/run"`) {
+			t.Errorf("the event lacks the remedy or the allocation: %s", e)
+		}
 	}
 }
 

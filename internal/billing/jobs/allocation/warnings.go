@@ -77,6 +77,11 @@ func (r *run) emitWarnings(ctx context.Context) {
 		warnf(ReasonGPUUsageDropped, "GPU usage is measured but not billed because gpuCount is 0; OpenCost may not count the requested resource, such as a MIG slice. Allocations: %d, first %.200q",
 			w.final.DroppedGPUs, w.final.FirstDroppedGPU)
 	}
+	for kind, m := range collection.Mismeasurements {
+		if rows := w.final.Mismeasured[kind]; rows > 0 {
+			warnf(ReasonUsageMismeasured, "OpenCost reports %s. %s Allocations: %d, first %.200q", m.Problem, m.Remedy, rows, w.final.FirstMismeasured[kind])
+		}
+	}
 	if len(w.finalized) > 0 && collection.MergesPods(r.scope.Aggregation) && r.Settings.DataSource != collection.SourceCollector {
 		warnf(ReasonAggregationTooCoarse, "OPENCOST_AGGREGATE %q merges pods, so the CPU of short-lived pods is underbilled in %s; add pod",
 			r.scope.Aggregation, collection.DescribeHours(w.finalized))

@@ -1,11 +1,12 @@
 -- Skips the write if the entry is unchanged, except for a failure, which increments attempts.
 -- NULL rules keep the recorded ones.
 INSERT INTO allocation_hours AS l (cluster_id, aggregation, hour, state, row_count, attempts, last_error, late_changes,
-                                   updated_at, cpu_average, name_matching, doubt, idle_gpu_rows, dropped_gpu_rows)
+                                   updated_at, cpu_average, name_matching, doubt, idle_gpu_rows, dropped_gpu_rows,
+                                   no_cpu_rows, no_memory_rows)
 SELECT @cluster_id::text, @aggregation::text, @hour::timestamptz, @state::text, stored.row_count, @failures::integer,
        @last_error::text, @late_changes::bigint, @updated_at::timestamptz,
        coalesce(@cpu_average::text, 'lifetime'), coalesce(@name_matching::smallint, 0),
-       nullif(@doubt::text, ''), @idle_gpu_rows::bigint, @dropped_gpu_rows::bigint
+       nullif(@doubt::text, ''), @idle_gpu_rows::bigint, @dropped_gpu_rows::bigint, @no_cpu_rows::bigint, @no_memory_rows::bigint
   FROM (SELECT coalesce(@row_count::bigint, count(*)) AS row_count
           FROM provider_allocations
          WHERE @row_count::bigint IS NULL
@@ -34,4 +35,6 @@ ON CONFLICT (cluster_id, aggregation, hour) DO UPDATE
        doubt = excluded.doubt,
        idle_gpu_rows = excluded.idle_gpu_rows,
        dropped_gpu_rows = excluded.dropped_gpu_rows,
+       no_cpu_rows = excluded.no_cpu_rows,
+       no_memory_rows = excluded.no_memory_rows,
        updated_at = excluded.updated_at;

@@ -22,6 +22,9 @@ var (
 	unbilledGPUs = prometheus.NewDesc("finops_allocation_unbilled_gpu_rows_total",
 		"Final allocation rows with a GPU count but no GPU usage, or the reverse.", []string{"reason"}, nil)
 
+	mismeasured = prometheus.NewDesc("finops_allocation_mismeasured_rows_total",
+		"Final allocation rows with memory but no CPU usage, or the reverse.", []string{"reason"}, nil)
+
 	missingIdle = prometheus.NewDesc("finops_idle_missing_hours",
 		"Final hours whose idle cost was due and is not collected.", nil, nil)
 )
@@ -37,5 +40,8 @@ func (f snapshot) collectDoubts(out chan<- prometheus.Metric) {
 	}
 	out <- prometheus.MustNewConstMetric(unbilledGPUs, prometheus.CounterValue, float64(f.totals.IdleGPURows), "no_usage")
 	out <- prometheus.MustNewConstMetric(unbilledGPUs, prometheus.CounterValue, float64(f.totals.DroppedGPURows), "no_count")
+	for kind, m := range collection.Mismeasurements {
+		out <- prometheus.MustNewConstMetric(mismeasured, prometheus.CounterValue, float64(f.totals.Mismeasured[kind]), m.Reason)
+	}
 	out <- prometheus.MustNewConstMetric(missingIdle, prometheus.GaugeValue, float64(f.missingIdle))
 }

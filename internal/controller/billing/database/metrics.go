@@ -170,6 +170,7 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 	out <- overdue
 	out <- incomplete
 	out <- unbilledGPUs
+	out <- mismeasured
 	out <- missingIdle
 	out <- unclaimed
 	out <- unrated

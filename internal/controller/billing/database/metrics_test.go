@@ -87,9 +87,9 @@ finops_charge_watermark_lag_seconds 7200
 		"Doubts": {
 			reason: "A doubtful hour counts as incomplete once it is final.",
 			sql: ledger("7 final", "8 final", "9 open", "10 open") +
-				"UPDATE allocation_hours SET doubt = 'no_usage', idle_gpu_rows = 1, dropped_gpu_rows = 2 WHERE hour < '2026-04-01T10:00:00Z';",
+				"UPDATE allocation_hours SET doubt = 'no_usage', idle_gpu_rows = 1, dropped_gpu_rows = 2, no_cpu_rows = 3, no_memory_rows = 4 WHERE hour < '2026-04-01T10:00:00Z';",
 			want:   gauges("1.775034e+09", "1"),
-			doubts: doubts{waiting: 1, noUsage: 2, idleGPUs: 3, droppedGPUs: 6},
+			doubts: doubts{waiting: 1, noUsage: 2, idleGPUs: 3, droppedGPUs: 6, noCPU: 9, noMemory: 12},
 		},
 		"IdleCost": {
 			reason: "Hours without an amount are counted, not their meters.",
@@ -203,7 +203,7 @@ finops_allocation_boundary_timestamp_seconds ` + boundary + "\n" + text
 }
 
 // doubts holds the expected values of the metrics in doubts.go.
-type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs, missingIdle int }
+type doubts struct{ waiting, overdue, missed, noUsage, idleGPUs, droppedGPUs, noCPU, noMemory, missingIdle int }
 
 func (d doubts) text() string {
 	return fmt.Sprintf(`# HELP finops_allocation_doubtful_hours Closed hours that lack usage or requests and wait for late data.
@@ -223,8 +223,12 @@ finops_allocation_incomplete_hours{reason="no_usage"} %d
 # TYPE finops_allocation_unbilled_gpu_rows_total counter
 finops_allocation_unbilled_gpu_rows_total{reason="no_count"} %d
 finops_allocation_unbilled_gpu_rows_total{reason="no_usage"} %d
+# HELP finops_allocation_mismeasured_rows_total Final allocation rows with memory but no CPU usage, or the reverse.
+# TYPE finops_allocation_mismeasured_rows_total counter
+finops_allocation_mismeasured_rows_total{reason="no_cpu"} %d
+finops_allocation_mismeasured_rows_total{reason="no_memory"} %d
 # HELP finops_idle_missing_hours Final hours whose idle cost was due and is not collected.
 # TYPE finops_idle_missing_hours gauge
 finops_idle_missing_hours %d
-`, d.waiting, d.overdue, d.missed, d.noUsage, d.droppedGPUs, d.idleGPUs, d.missingIdle)
+`, d.waiting, d.overdue, d.missed, d.noUsage, d.droppedGPUs, d.idleGPUs, d.noCPU, d.noMemory, d.missingIdle)
 }

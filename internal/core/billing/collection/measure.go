@@ -62,6 +62,9 @@ type Corrections struct {
 	DroppedGPUs int64 // Workloads whose GPU usage is not billed because their GPU count is zero.
 
 	FirstIdleGPU, FirstDroppedGPU string // Workload names, for events.
+
+	Mismeasured      MismeasuredRows
+	FirstMismeasured [len(Mismeasurements)]string
 }
 
 // Add adds the counts of o to c.
@@ -72,6 +75,10 @@ func (c *Corrections) Add(o Corrections) {
 	c.DroppedGPUs += o.DroppedGPUs
 	c.FirstIdleGPU = cmp.Or(c.FirstIdleGPU, o.FirstIdleGPU)
 	c.FirstDroppedGPU = cmp.Or(c.FirstDroppedGPU, o.FirstDroppedGPU)
+	for kind, rows := range o.Mismeasured {
+		c.Mismeasured[kind] += rows
+		c.FirstMismeasured[kind] = cmp.Or(c.FirstMismeasured[kind], o.FirstMismeasured[kind])
+	}
 }
 
 // Measure normalizes a sample of hour h. It clamps negative quantities to zero
@@ -116,6 +123,9 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 	}
 	if s.GPUUsage.Sign() > 0 && m.GPUsUsed.Sign() == 0 {
 		c.DroppedGPUs, c.FirstDroppedGPU = 1, s.Name
+	}
+	if kind, found := m.mismeasurement(); found {
+		c.Mismeasured[kind], c.FirstMismeasured[kind] = 1, s.Name
 	}
 	return m, c
 }

@@ -49,7 +49,15 @@ func TestMeasure(t *testing.T) {
 			sample: Sample{Workload: web, Start: minute(60), End: minute(0), CPUCores: number("1")},
 			want: want{
 				measurement: Measurement{Workload: web, Start: minute(60), End: minute(60), CPUCores: number("1")},
-				corrections: Corrections{Clipped: 1},
+				corrections: Corrections{Clipped: 1, Mismeasured: MismeasuredRows{NoMemory: 1}, FirstMismeasured: [...]string{NoMemory: web.Name}},
+			},
+		},
+		"ShortJob": {
+			reason: "OpenCost reports no CPU for a pod that it sampled once.",
+			sample: Sample{Workload: web, Start: minute(1), End: minute(2), RAMBytes: number("823296")},
+			want: want{
+				measurement: Measurement{Workload: web, Start: minute(1), End: minute(2), RAMBytes: number("823296")},
+				corrections: Corrections{Mismeasured: MismeasuredRows{NoCPU: 1}, FirstMismeasured: [...]string{NoCPU: web.Name, NoMemory: ""}},
 			},
 		},
 		"LongerThanTheHour": {

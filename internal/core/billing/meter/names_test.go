@@ -22,6 +22,7 @@ var allowed = []string{
 
 	// OpenCost.
 	"clients/opencost/allocation.go",
+	"core/billing/collection/mismeasured.go",
 	"core/billing/pricing/document.go",
 
 	// The API fields of a PriceBook.

@@ -1,0 +1,73 @@
+package statements_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// The cluster has no OpenCost. One Subscription pays for the gauge storage and the declared
+// meter seats on 20 January. No hour of the meter unused was ever collected.
+func TestCustomMeterBlockers(t *testing.T) {
+	f := newFixture(t)
+	for name, kind := range map[meter.Name]meter.Kind{"storage": meter.Gauge, "seats": meter.Declared, "unused": meter.Counter} {
+		f.CustomMeter(meter.Custom{Name: name, Unit: "Units", Kind: kind}, at("2027-01"))
+	}
+	s := f.Subscription(subscription{
+		Namespace: "a", Name: "web", CustomMeters: []string{"storage", "seats"}, Source: "a", ActivatedAt: at("2027-01-20"), DeactivatedAt: at("2027-01-21"),
+	})
+	f.Charge(s, charges{Hour: at("2027-01-20"), Hours: 24, Meter: "storage/ssd", Micros: 1e6, ExactPrice: "1000000"})
+	f.Watermark(s, at("2027-01-21"))
+	f.FinalMeterHours("storage", "2027-01-20")
+
+	const set, oneHour, missing = "UPDATE custom_meter_hours SET ", " WHERE hour = '2027-01-20 10:00Z'", "HoursMissing storage: 2027-01-20T10"
+	for name, tc := range map[string]struct{ sql, want, message string }{
+		"Complete":     {"", "", ""},
+		"Empty":        {set + "state = 'empty'" + oneHour, "", ""},
+		"NotInUse":     {"INSERT INTO custom_meter_hours (cluster_id, meter, hour, updated_at, meter_version_id, state) SELECT cluster_id, name, '2027-01-19Z', now(), id, 'failed' FROM custom_meters", "", ""},
+		"NotCollected": {"DELETE FROM custom_meter_hours" + oneHour, missing, "CustomMeterCollection"},
+		"NeverRan":     {"DELETE FROM custom_meter_hours", "HoursMissing storage: 2027-01-20", "(24 h)"},
+		"Open":         {set + "state = 'open'" + oneHour, missing, "CustomMeterCollection"},
+		"Failed":       {set + "state = 'failed'" + oneHour, missing, "CustomMeterCollection"},
+		"GivenUp":      {set + "state = 'failed', doubt = 'missed'" + oneHour, missing, "given up"},
+		"Doubtful":     {set + "doubt = 'late'" + oneHour, missing, "Prometheus"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := fixture{f.DB, t}
+			f.tampered(tc.sql, func(snap *report.Snapshot) {
+				blockers, err := statements.Blockers(t.Context(), snap, closeRequest("2027-01"))
+				f.must(err)
+				f.want([]string{strings.Join(reasons(blockers), ", ")}, tc.want)
+				if len(blockers) > 0 && !strings.Contains(blockers[0].Message, tc.message) {
+					t.Errorf("want %q in %q", tc.message, blockers[0].Message)
+				}
+				blockers, err = statements.Blockers(t.Context(), snap, closeRequest("2027-01", statements.ReasonHoursMissing))
+				f.must(err)
+				f.want(reasons(blockers))
+			})
+		})
+	}
+
+	f.Exec(set + "state = 'empty', doubt = 'no_items'" + oneHour)
+	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "NoUsage storage: 2027-01-20T10")
+}
+
+// Memory is not charged, so its mismeasured rows cost nothing.
+func TestMismeasuredUsageWarns(t *testing.T) {
+	f := newFixture(t)
+	f.subscribe("a", "web", charges{Hour: at("2027-01-31T23"), Meter: "cpuHour", Micros: 1})
+	f.Exec(`INSERT INTO allocation_hours (cluster_id, aggregation, hour, state, updated_at, row_count, no_cpu_rows, no_memory_rows)
+		SELECT 'default', $1, h, 'final', h, 20, 12, 1 FROM generate_series('2027-01-31 22:00Z'::timestamptz, '2027-02-01Z', '1h') AS h`, f.Store.Aggregation)
+	var messages []string
+	for _, w := range f.close(closeRequest("2027-01")).Warnings {
+		if w.Reason == statements.ReasonUsageMismeasured {
+			messages = append(messages, w.Subject+": "+w.Message)
+		}
+	}
+	if len(messages) != 1 || !strings.HasPrefix(messages[0], "cpuHour: OpenCost reported memory but no CPU usage (allocations: 24).") || !strings.Contains(messages[0], "examples/meters") {
+		t.Errorf("want one warning about 24 allocations without CPU, got %q", messages)
+	}
+}
