@@ -21,22 +21,22 @@ type Minutes string
 
 // EncodeMinutes returns the text of the values.
 func EncodeMinutes(values *[MinutesPerHour]decimal.Decimal) Minutes {
-	var text strings.Builder
+	text := make([]byte, 0, 1024)
 	for i := 0; i < len(values); {
 		run := 1
 		for i+run < len(values) && values[i+run].Equal(values[i]) {
 			run++
 		}
 		if i > 0 {
-			text.WriteByte(' ')
+			text = append(text, ' ')
 		}
-		text.WriteString(values[i].String())
+		text = values[i].Append(text)
 		if run > 1 {
-			text.WriteString("*" + strconv.Itoa(run))
+			text = strconv.AppendInt(append(text, '*'), int64(run), 10)
 		}
 		i += run
 	}
-	return Minutes(text.String())
+	return Minutes(text)
 }
 
 // Sum adds the values of the minutes [first, end). It fails if the text is malformed.

@@ -187,12 +187,12 @@ func (d Decimal) Cmp(e Decimal) int {
 	if d.large == nil && e.large == nil && d.exponent == e.exponent {
 		return cmp.Compare(d.small, e.small)
 	}
-	return d.Rat().Cmp(e.Rat())
+	return d.Sub(e).Sign()
 }
 
 // Equal reports whether d and e are the same number.
 func (d Decimal) Equal(e Decimal) bool {
-	return d.Cmp(e) == 0
+	return d.exponent == e.exponent && d.Cmp(e) == 0
 }
 
 // Add returns the exact sum d + e, which may exceed MaxDigits.
@@ -253,7 +253,31 @@ func (d Decimal) AppendDigits(to []byte) (digits []byte, exponent int32) {
 
 // String returns the number in plain digits, without an exponent.
 func (d Decimal) String() string {
-	return d.Rat().FloatString(int(-d.exponent))
+	var text [32]byte
+	return string(d.Append(text[:0]))
+}
+
+// Append appends the result of String.
+func (d Decimal) Append(to []byte) []byte {
+	if d.Sign() < 0 {
+		to = append(to, '-')
+	}
+	var buffer [20]byte
+	digits, exponent := d.AppendDigits(buffer[:0])
+	whole := len(digits) + int(exponent)
+	if whole > 0 {
+		to, digits = append(to, digits[:whole]...), digits[whole:]
+	} else {
+		to = append(to, '0')
+	}
+	if exponent == 0 {
+		return to
+	}
+	to = append(to, '.')
+	for ; whole < 0; whole++ {
+		to = append(to, '0')
+	}
+	return append(to, digits...)
 }
 
 // MarshalText implements encoding.TextMarshaler, so that JSON has an exact string.
@@ -284,9 +308,8 @@ func (d Decimal) coefficient() *big.Int {
 // canonical removes trailing fractional zeros and uses the int64 form if
 // possible.
 func canonical(coefficient *big.Int, exponent int32) Decimal {
-	ten, remainder := big.NewInt(10), new(big.Int)
-	for exponent < 0 {
-		quotient, _ := new(big.Int).QuoRem(coefficient, ten, remainder)
+	for exponent < 0 && coefficient.Bit(0) == 0 {
+		quotient, remainder := new(big.Int).QuoRem(coefficient, power(1), new(big.Int))
 		if remainder.Sign() != 0 {
 			break
 		}
@@ -306,7 +329,18 @@ func canonicalSmall(coefficient int64, exponent int32) Decimal {
 	return Decimal{small: coefficient, exponent: exponent}
 }
 
+var powers = func() (cached [MaxDigits + 1]*big.Int) {
+	for n := range cached {
+		cached[n] = new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil)
+	}
+	return cached
+}()
+
+// power returns 10^n, which must not be modified.
 func power(n int32) *big.Int {
+	if int(n) < len(powers) {
+		return powers[n]
+	}
 	return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil)
 }
 
