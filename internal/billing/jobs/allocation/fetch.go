@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	files "github.com/provider-finops/provider-finops/internal/billing/spool"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -29,18 +30,18 @@ type fetchedHour struct {
 
 // rows concatenates all parts.
 func (f *fetchedHour) rows() postgres.AllocationRows {
-	concatenate := func(file func(*spool) *tempFile) func() io.Reader {
+	concatenate := func(file func(*spool) *files.File) func() io.Reader {
 		return func() io.Reader {
 			readers := make([]io.Reader, 0, len(f.parts))
 			for _, part := range f.parts {
-				readers = append(readers, file(part).reader())
+				readers = append(readers, file(part).Reader())
 			}
 			return io.MultiReader(readers...)
 		}
 	}
 	rows := postgres.AllocationRows{
-		From:   concatenate(func(s *spool) *tempFile { return s.rows }),
-		Deltas: concatenate(func(s *spool) *tempFile { return s.deltas }),
+		From:   concatenate(func(s *spool) *files.File { return s.rows }),
+		Deltas: concatenate(func(s *spool) *files.File { return s.deltas }),
 	}
 	for _, part := range f.parts {
 		rows.Count += part.count
@@ -165,7 +166,7 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 		}
 	}()
 
-	encoder := postgres.NewAllocationEncoder(b, s.rows.out, s.deltas.out)
+	encoder := postgres.NewAllocationEncoder(b, s.rows, s.deltas)
 	for a, err := range r.Source.Allocations(ctx, q) {
 		if err != nil {
 			return nil, corrected, err

@@ -8,22 +8,17 @@ package allocation
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"iter"
-	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/rates"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
 // lockWork names the advisory lock that serializes the runs of a cluster.
@@ -52,85 +47,37 @@ type Job struct {
 // before an error are kept. If another run holds the lock for too long, Run returns
 // nil without a record.
 func (j *Job) Run(ctx context.Context) error {
-	started := j.Clock.Now()
-
-	err := j.collect(ctx, started)
-	if errors.Is(err, postgres.ErrLockTaken) {
-		j.Log.Info("Skipping this run because another one holds the collection lock", "cluster", j.Settings.ClusterID)
-		return nil
-	}
-	err = execution.WrapInterrupted(ctx, err)
-
-	record := execution.Record{Start: started, Duration: j.Clock.Since(started), Err: err}
-	return errors.Join(err, execution.Write(ctx, j.Kube, j.Settings.CostJob, record, j.Settings.Timeouts.StatusUpdate))
+	s := &j.Settings
+	return (&execution.Collector{
+		Subject: "allocations", Lock: postgres.LockKey{Work: lockWork, Scope: s.ClusterID},
+		CostJob: s.CostJob, Schedule: s.Schedule, Warnings: s.Warnings,
+		DatabaseInit: s.Timeouts.DatabaseInit, Kubernetes: s.Timeouts.Kubernetes, StatusUpdate: s.Timeouts.StatusUpdate,
+		Clock: j.Clock, Log: j.Log, Kube: j.Kube, Connect: j.Connect,
+	}).Run(ctx, j.collect)
 }
 
-// collect determines the pinned hour and runs the collection under the advisory lock.
-func (j *Job) collect(ctx context.Context, started time.Time) error {
-	for _, note := range j.Settings.Warnings {
-		j.Log.Info(note)
+func (j *Job) collect(ctx context.Context, in execution.Inputs) error {
+	if s := in.CostJob.Spec.Sharding; s != nil {
+		j.Log.Info("Sharding OpenCost queries by namespace", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
 	}
-
-	pinned, source, err := hour.Pin(j.Settings.Schedule, started)
+	books, err := rates.List(ctx, j.Kube, j.Settings.Timeouts.Kubernetes)
 	if err != nil {
 		return err
 	}
-	if text := j.Settings.Schedule.InvalidSchedule(); text != "" {
-		j.Log.Info("Ignoring invalid SCHEDULED_TIMESTAMP", "value", text, "pinnedBy", source)
-	}
-	j.Log.Info("Collecting allocations", "hour", pinned.Format(time.RFC3339), "pinnedBy", source, "cluster", j.Settings.ClusterID)
-
-	pool, err := j.connect(ctx)
+	book, err := j.resolvePriceBook(ctx, in.Pool, in.CostJob, books, in.Started)
 	if err != nil {
 		return err
 	}
-	defer postgres.Close(ctx, pool)
 
-	key := postgres.LockKey{Work: lockWork, Scope: j.Settings.ClusterID}
-	return postgres.WithLock(ctx, pool, key, j.Settings.Timeouts.DatabaseInit, func(ctx context.Context) error {
-		costJob, err := j.costJob(ctx)
-		if err != nil {
-			return err
-		}
-		if s := costJob.Spec.Sharding; s != nil {
-			j.Log.Info("Sharding OpenCost queries by namespace", "namespacesPerShard", s.NamespacesPerShard, "concurrency", s.Concurrency)
-		}
-		books, err := rates.List(ctx, j.Kube, j.Settings.Timeouts.Kubernetes)
-		if err != nil {
-			return err
-		}
-		book, err := j.resolvePriceBook(ctx, pool, costJob, books, started)
-		if err != nil {
-			return err
-		}
-
-		r := &run{
-			Job:     j,
-			pool:    pool,
-			scope:   postgres.Scope{ClusterID: j.Settings.ClusterID, Aggregation: j.Settings.Aggregation},
-			costJob: costJob,
-			book:    book,
-			pinned:  pinned,
-			now:     started,
-		}
-		r.idlePrices, r.activeBook = idlePrices(books, book.At(started))
-		return r.do(ctx)
-	})
-}
-
-func (j *Job) connect(ctx context.Context) (*pgxpool.Pool, error) {
-	ctx, cancel := context.WithTimeout(ctx, j.Settings.Timeouts.DatabaseInit)
-	defer cancel()
-	return j.Connect(ctx)
-}
-
-func (j *Job) costJob(ctx context.Context) (*v1alpha1.CostJob, error) {
-	ctx, cancel := context.WithTimeout(ctx, j.Settings.Timeouts.Kubernetes)
-	defer cancel()
-
-	costJob := &v1alpha1.CostJob{}
-	if err := j.Kube.Get(ctx, j.Settings.CostJob, costJob); err != nil {
-		return nil, fmt.Errorf("cannot read CostJob %q: %w", j.Settings.CostJob, err)
+	r := &run{
+		Job:     j,
+		pool:    in.Pool,
+		scope:   postgres.Scope{ClusterID: j.Settings.ClusterID, Aggregation: j.Settings.Aggregation},
+		costJob: in.CostJob,
+		book:    book,
+		pinned:  in.Pinned,
+		now:     in.Started,
 	}
-	return costJob, nil
+	r.idlePrices, r.activeBook = idlePrices(books, book.At(in.Started))
+	return r.do(ctx)
 }

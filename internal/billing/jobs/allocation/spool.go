@@ -1,18 +1,14 @@
 package allocation
 
 import (
-	"bufio"
-	"fmt"
-	"io"
-	"os"
-
+	files "github.com/provider-finops/provider-finops/internal/billing/spool"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
 
 // A spool buffers the encoded rows of a response on disk until it is complete, because
 // one hour of a large cluster takes hundreds of megabytes.
 type spool struct {
-	rows, deltas *tempFile // See postgres.AllocationEncoder.
+	rows, deltas *files.File // See postgres.AllocationEncoder.
 	count        int64
 
 	hasUsage bool                // Some row has CPU or RAM usage.
@@ -26,13 +22,13 @@ const (
 )
 
 func newSpool() (*spool, error) {
-	rows, err := newTempFile(rowsBuffer)
+	rows, err := files.New(rowsBuffer)
 	if err != nil {
 		return nil, err
 	}
-	deltas, err := newTempFile(deltasBuffer)
+	deltas, err := files.New(deltasBuffer)
 	if err != nil {
-		rows.close()
+		rows.Close()
 		return nil, err
 	}
 	return &spool{rows: rows, deltas: deltas}, nil
@@ -40,44 +36,13 @@ func newSpool() (*spool, error) {
 
 // flush finishes writing. No rows can be added afterwards.
 func (s *spool) flush() error {
-	if err := s.rows.flush(); err != nil {
+	if err := s.rows.Finish(); err != nil {
 		return err
 	}
-	return s.deltas.flush()
+	return s.deltas.Finish()
 }
 
 func (s *spool) close() {
-	s.rows.close()
-	s.deltas.close()
+	s.rows.Close()
+	s.deltas.Close()
 }
-
-// A tempFile is unlinked, so a crash leaves nothing behind.
-type tempFile struct {
-	file *os.File
-	out  *bufio.Writer
-}
-
-func newTempFile(bufferSize int) (*tempFile, error) {
-	file, err := os.CreateTemp("", "provider-finops-hour-*")
-	if err != nil {
-		return nil, fmt.Errorf("cannot create a temporary file in TMPDIR: %w", err)
-	}
-	if err := os.Remove(file.Name()); err != nil {
-		_ = file.Close()
-		return nil, fmt.Errorf("cannot unlink the temporary file: %w", err)
-	}
-	return &tempFile{file: file, out: bufio.NewWriterSize(file, bufferSize)}, nil
-}
-
-func (f *tempFile) flush() error {
-	if err := f.out.Flush(); err != nil {
-		return fmt.Errorf("cannot flush the temporary file: %w", err)
-	}
-	f.out = nil // Free the buffer while the hour is queued.
-	return nil
-}
-
-// reader returns a new reader over the flushed content.
-func (f *tempFile) reader() io.Reader { return io.NewSectionReader(f.file, 0, 1<<62) }
-
-func (f *tempFile) close() { _ = f.file.Close() }
