@@ -169,3 +169,4 @@ ALTER TABLE subscription_charges
 ALTER TABLE allocation_hours DROP COLUMN no_cpu_rows, DROP COLUMN no_memory_rows;
 ALTER TABLE pricebooks DROP COLUMN custom_rates;
 DROP TABLE custom_usage, custom_meter_hours, custom_meters;
+DROP FUNCTION finops_keep_settled_usage();

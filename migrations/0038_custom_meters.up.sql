@@ -31,12 +31,16 @@ CREATE TABLE custom_meter_hours (
     meter_version_id  BIGINT NOT NULL,
     pricebook_id      BIGINT,
     row_count         BIGINT NOT NULL DEFAULT 0,
+    sample_count      BIGINT NOT NULL DEFAULT 0,
+    final_samples     BIGINT, -- Prometheus's count of a counter's samples, which grows if some arrive late.
     attempts          INTEGER NOT NULL DEFAULT 0,
     cluster_id        TEXT COLLATE "C" NOT NULL,
     meter             TEXT COLLATE "C" NOT NULL,
     state             TEXT COLLATE "C" NOT NULL,
     doubt             TEXT COLLATE "C",
     sum_per_unit      NUMERIC NOT NULL DEFAULT 1, -- How much of custom_usage.total makes one unit.
+    uncounted         NUMERIC NOT NULL DEFAULT 0, -- The most that counters may have counted beyond the totals.
+    digest            BYTEA, -- Of the rows.
     last_error        TEXT,
 
     CONSTRAINT custom_meter_hours_pkey PRIMARY KEY (cluster_id, meter, hour),
@@ -60,10 +64,35 @@ CREATE TABLE custom_usage (
     class            TEXT COLLATE "C" NOT NULL,
     total            NUMERIC NOT NULL,
     minutes          TEXT NOT NULL, -- The 60 parts of total, as in '0*15 2.5 3*44'.
+    carried          NUMERIC, -- The part of the first minute that arrived too late for the hour before.
 
     CONSTRAINT custom_usage_pkey PRIMARY KEY (cluster_id, meter, hour, namespace, controller_kind, controller, pod, class),
     CONSTRAINT total_is_a_quantity CHECK (total >= 0 AND total < 'Infinity')
 ) PARTITION BY RANGE (hour);
+
+-- One check per statement keeps the replacement of a provisional hour cheap.
+CREATE FUNCTION finops_keep_settled_usage() RETURNS trigger
+    LANGUAGE plpgsql
+    SET search_path = pg_catalog, pg_temp
+AS $$
+DECLARE
+    settled BOOLEAN;
+BEGIN
+    EXECUTE format('SELECT EXISTS (SELECT FROM (SELECT DISTINCT cluster_id, meter, hour FROM changed) AS c'
+        ' JOIN %I.custom_meter_hours AS h USING (cluster_id, meter, hour)'
+        ' WHERE h.state IN (''final'', ''empty'') OR h.doubt = ''missed'')', TG_TABLE_SCHEMA) INTO settled;
+    IF settled THEN
+        RAISE EXCEPTION '% of % refused: the usage of a settled hour is history', TG_OP, TG_TABLE_NAME
+            USING ERRCODE = 'restrict_violation', SCHEMA = TG_TABLE_SCHEMA, TABLE = TG_TABLE_NAME, CONSTRAINT = TG_NAME;
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+CREATE TRIGGER settled_usage_is_not_updated AFTER UPDATE ON custom_usage
+    REFERENCING OLD TABLE AS changed EXECUTE FUNCTION finops_keep_settled_usage();
+CREATE TRIGGER settled_usage_is_not_deleted AFTER DELETE ON custom_usage
+    REFERENCING OLD TABLE AS changed EXECUTE FUNCTION finops_keep_settled_usage();
 
 -- The history of declared quantities.
 CREATE INDEX subscriptions_with_quantities ON subscriptions (cluster_id, uid, id) WHERE spec ? 'quantities';

@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/metering"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
 )
 
@@ -30,6 +31,10 @@ var readers = map[string]settingsReader{
 		kept, unreadable := retention.FromEnvironment(getenv)
 		return fmt.Sprintf("%+v %+v %v", s, kept, errors.Join(err, unreadable))
 	},
+	"meter": func(env map[string]string) string {
+		s, err := metering.FromEnvironment(func(name string) string { return env[name] })
+		return fmt.Sprintf("%+v %v", s, err)
+	},
 }
 
 // TestCollectorVariables checks the "Read by" and "Default" columns of the
@@ -44,6 +49,7 @@ func TestCollectorVariables(t *testing.T) {
 	table, _, _ = strings.Cut(table, "\n## ")
 	required := map[string]string{
 		"POSTGRES_CONNECTION_STRING": "host=db", "OPENCOST_CONNECTION_STRING": "http://opencost:9003", "COSTJOB_NAME": "n", "COSTJOB_NAMESPACE": "ns",
+		"PROMETHEUS_URL": "http://prometheus:9090",
 	}
 	with := func(name, value string) map[string]string {
 		env := map[string]string{name: value}
@@ -70,7 +76,7 @@ func TestCollectorVariables(t *testing.T) {
 			}
 			checked++
 			var readBy []string
-			for _, job := range []string{"allocation", "charge"} {
+			for _, job := range []string{"allocation", "charge", "meter"} {
 				if readers[job](with(name, "no-such-value")) != readers[job](required) {
 					readBy = append(readBy, job)
 				}
@@ -78,9 +84,9 @@ func TestCollectorVariables(t *testing.T) {
 					t.Errorf("%s: the %s run does not default to %q", name, job, fallback[1])
 				}
 			}
-			got := strings.Join(readBy, " ")
-			if got == "allocation charge" {
-				got = "both"
+			got := strings.Join(readBy, ", ")
+			if len(readBy) == len(readers) {
+				got = "all"
 			}
 			if diff := cmp.Diff(by, got); diff != "" {
 				t.Errorf("%s: readers: -documented, +actual:\n%s", name, diff)

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
@@ -21,7 +21,7 @@ func MeterDefinition(p *v1alpha1.PrometheusSource) (*series.Definition, error) {
 	}
 	if p.Divisor != "" {
 		var err error
-		if d.Divisor, err = decimal.Parse(string(p.Divisor)); err != nil || d.Divisor.Sign() <= 0 {
+		if d.Divisor, err = pricing.ParseDecimal(string(p.Divisor)); err != nil || d.Divisor.Sign() <= 0 {
 			return nil, fmt.Errorf(`spec.prometheus.divisor must be a number above zero such as "1073741824", not %.40q`, p.Divisor)
 		}
 	}

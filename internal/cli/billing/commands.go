@@ -15,6 +15,7 @@ func commands(o *options) []*cobra.Command {
 		// Prices.
 		newExplainCommand(o),
 		newWhatIfCommand(o),
+		newMeterCommand(o),
 
 		// Month end.
 		newVerifyCommand(o),

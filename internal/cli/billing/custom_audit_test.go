@@ -118,7 +118,8 @@ func TestVerifyCustomMeters(t *testing.T) {
 		t.Errorf("explain shows an error or another meter:\n%s", out)
 	}
 
-	db.Exec(`UPDATE custom_usage SET total = 2400, minutes = '40*60' WHERE pod = 'db-0' AND hour = '2027-01-20 01:00Z';
+	db.Exec(`ALTER TABLE custom_usage DISABLE TRIGGER USER;
+		UPDATE custom_usage SET total = 2400, minutes = '40*60' WHERE pod = 'db-0' AND hour = '2027-01-20 01:00Z';
 		UPDATE custom_usage SET minutes = '3*60' WHERE namespace = 'system' AND hour = '2027-01-20 01:00Z';
 		UPDATE custom_usage SET minutes = '4*61' WHERE namespace = 'beta' AND hour = '2027-01-20 01:00Z';
 		DELETE FROM custom_usage WHERE class = 'bulk'`)
@@ -278,7 +279,8 @@ func TestWhatIfCustomMeters(t *testing.T) {
 	}
 
 	// Changed usage keeps the amounts of its meter and hour, and of no other.
-	db.Exec(`UPDATE custom_usage SET total = 2000, minutes = '0*59 2000' WHERE meter = 'calls' AND class = ''`)
+	db.Exec(`ALTER TABLE custom_usage DISABLE TRIGGER USER;
+		UPDATE custom_usage SET total = 2000, minutes = '0*59 2000' WHERE meter = 'calls' AND class = ''`)
 	file := auditBook(t, `customRates: [{meter: calls, price: "1"}, {meter: seats, price: "1"}]`)
 	wantTexts(t, auditOutput(t, db, 0, "what-if --period 2027-01 --by namespace -ocsv -f", file), "acme,EUR,5.194301,11.751801", "Subscription-hours: 1")
 	wantTexts(t, auditOutput(t, db, exitRefused, "rerate --id a --reason b --period 2027-01 -f", file), "UsageChanged")

@@ -3,9 +3,6 @@ package billing
 import (
 	"context"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -13,10 +10,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
-
-// maxPriceFileBytes is far above any real price list. It bounds memory if -f names the
-// wrong file.
-const maxPriceFileBytes = 32 << 20
 
 func newWhatIfCommand(o *options) *cobra.Command {
 	var period, file, by string
@@ -75,23 +68,11 @@ func (o *options) whatIf(ctx context.Context, q whatif.Request) error {
 	return o.print(diffResult(repriced.Diff, "BEFORE", "AFTER"))
 }
 
-// readPrices reads the file of -f, or standard input for "-". Its errors are usage errors.
+// readPrices reads the file of -f. Its errors are usage errors.
 func (o *options) readPrices(path string) (whatif.Prices, error) {
-	in := o.Stdin
-	if path != "-" {
-		file, err := os.Open(filepath.Clean(path))
-		if err != nil {
-			return whatif.Prices{}, bill.Invalidf("%w; pass a manifest, such as -f prices.yaml", err)
-		}
-		defer func() { _ = file.Close() }()
-		in = file
-	}
-	data, err := io.ReadAll(io.LimitReader(in, maxPriceFileBytes+1))
-	if len(data) > maxPriceFileBytes {
-		err = fmt.Errorf("%q is larger than %d MiB", path, maxPriceFileBytes>>20)
-	}
+	data, err := o.readManifest(path, "prices.yaml")
 	if err != nil {
-		return whatif.Prices{}, bill.Invalidf("%w; pass a manifest, such as -f prices.yaml", err)
+		return whatif.Prices{}, err
 	}
 	prices, err := whatif.ParsePrices(data)
 	if err != nil {

@@ -21,6 +21,7 @@ const (
 	modeController = "controller"
 	modeAllocation = "cronjob"
 	modeCharge     = "collectionjob"
+	modeMeters     = "meterjob"
 	modeCatalog    = "catalog"
 	modeAPI        = "api"
 )
@@ -34,7 +35,7 @@ const (
 // kindPattern matches [group/]version/Kind.
 var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
-var modes = []string{modeController, modeAllocation, modeCharge, modeCatalog, modeAPI}
+var modes = []string{modeController, modeAllocation, modeCharge, modeMeters, modeCatalog, modeAPI}
 
 // flags holds the command-line flags. Every mode accepts all of them, so that
 // manifests can share one argument list.
@@ -90,7 +91,7 @@ func (f *flags) bind() *flag.FlagSet {
 	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
 
-	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), catalog (component catalog) or api (billing API)")
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), meterjob (collect custom meters), catalog (component catalog) or api (billing API)")
 	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
 
 	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
@@ -238,6 +239,8 @@ Modes:
                  Does not charge. Run by a ResourceCostCollection CostJob.
   collectionjob  Charge Subscriptions for fees and collected usage, then exit.
                  Does not query OpenCost. Run by a SubscriptionChargeCollection CostJob.
+  meterjob       Collect custom meters from Prometheus into PostgreSQL, then exit.
+                 Does not charge. Run by a CustomMeterCollection CostJob.
   catalog        Reconcile the component catalog and its releases. Needs neither
                  PostgreSQL nor OpenCost.
   api            Serve bills to tenants as a read-only aggregated Kubernetes API.

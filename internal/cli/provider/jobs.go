@@ -14,10 +14,12 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/metering"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 )
 
 const (
@@ -73,6 +75,31 @@ func runAllocation(ctx context.Context, f *flags, getenv func(string) string) er
 		Connect: func(ctx context.Context) (*pgxpool.Pool, error) {
 			return postgres.Open(ctx, database)
 		},
+	}
+	return job.Run(ctx)
+}
+
+// runMeters copies recent usage of the custom meters from Prometheus to PostgreSQL once.
+func runMeters(ctx context.Context, f *flags, getenv func(string) string) error {
+	settings, err := metering.FromEnvironment(getenv)
+	if err != nil {
+		return &settingError{err}
+	}
+	source, err := prometheus.New(settings.Prometheus)
+	if err != nil {
+		return &settingError{err}
+	}
+	log := newLogger(f)
+	logClockOffset(log, f)
+	kube, err := jobClient(f, getenv, chargeGCPercent)
+	if err != nil {
+		return err
+	}
+
+	settings.Database.AllowNewerSchema = true
+	settings.Database = locate(ctx, log, settings.Database)
+	job := &metering.Job{
+		Settings: settings, Clock: businessClock(f.clockOffset), ClockOffset: f.clockOffset, Log: log, Source: source, Kube: kube,
 	}
 	return job.Run(ctx)
 }

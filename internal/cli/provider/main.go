@@ -72,6 +72,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		modeController: runController,
 		modeAllocation: runAllocation,
 		modeCharge:     runCharge,
+		modeMeters:     runMeters,
 		modeCatalog:    runCatalog,
 		modeAPI:        runAPI,
 	}[f.mode]

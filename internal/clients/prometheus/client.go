@@ -21,6 +21,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
+// DefaultTimeout is a suitable limit for one query, including reading the response.
+const DefaultTimeout = 90 * time.Second
+
 // The kinds of error that a query returns.
 var (
 	// ErrUnavailable means that the server did not answer, or not with a query result.

@@ -127,6 +127,8 @@ func (d *decoder) data(name string) (err error) {
 	}
 }
 
+var errResultType = errors.New("write an expression that returns an instant vector")
+
 func (d *decoder) checkType() error {
 	want := "vector"
 	if d.query.Step > 0 || d.query.Raw {
@@ -136,7 +138,7 @@ func (d *decoder) checkType() error {
 	case want:
 		return nil
 	case "matrix", "scalar", "string":
-		return fmt.Errorf("%w: its result is a %s; write an expression that returns an instant vector", ErrQuery, d.resultType)
+		return fmt.Errorf("%w: its result is a %s; %w", ErrQuery, d.resultType, errResultType)
 	default:
 		return fmt.Errorf("the result is not a %s", want)
 	}

@@ -43,8 +43,8 @@ func (c *Client) Try(ctx context.Context, d *series.Definition, at time.Time) Tr
 		selector, err := series.ParseSelector(d.Query)
 		if err != nil {
 			// Prometheus explains a syntax error better.
-			stop := errors.New("it parses")
-			if rejected := c.Each(ctx, Query{Expr: d.Query, End: at, Limit: 1}, func(*series.Series) error { return stop }); errors.Is(rejected, ErrQuery) {
+			rejected := c.Each(ctx, Query{Expr: d.Query, End: at, Limit: 1}, func(*series.Series) error { return err })
+			if errors.Is(rejected, ErrQuery) && !errors.Is(rejected, errResultType) {
 				return t.failed("query", rejected)
 			}
 			return t.with(NotSelector, "spec.prometheus.query: %v", err)

@@ -57,6 +57,7 @@ func (d MeterData) Hour(name string, hour time.Time, state collection.State, boo
 	d.T.Helper()
 	_, err := postgres.EnsureMonths(d.T.Context(), d.Pool, hour, hour)
 	must(d.T, err)
+	d.exec(`UPDATE custom_meter_hours SET state = 'open', doubt = NULL WHERE cluster_id = $1 AND meter = $2 AND hour = $3`, name, hour) // Settled usage cannot be deleted.
 	d.exec(`DELETE FROM custom_usage WHERE cluster_id = $1 AND meter = $2 AND hour = $3`, name, hour)
 	for _, s := range series {
 		total, err := s.Minutes.Sum(0, charge.MinutesPerHour)

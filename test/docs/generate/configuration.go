@@ -14,7 +14,7 @@ import (
 
 // variable matches "  NAME (READER; DEFAULT)" and the indented lines that follow it.
 // The parentheses and each of their parts are optional.
-var variable = regexp.MustCompile(`(?m)^  ([A-Z][A-Z0-9_]*)(?: \((?:(both|allocation|charge)(?:; )?)?(.*)\))?\n((?:    .*\n?)+)`)
+var variable = regexp.MustCompile(`(?m)^  ([A-Z][A-Z0-9_]*)(?: \((?:((?:allocation|charge|meter|, )+|all)(?:; )?)?(.*)\))?\n((?:    .*\n?)+)`)
 
 // addFlags adds the provider's flags, and separately those that only the catalog reads.
 func (s sections) addFlags() {

@@ -22,6 +22,9 @@ const (
 	ArrivedLate Doubt = "late"        // Usage arrived after billing stopped waiting for the hour.
 )
 
+// Unhealthy is the doubt about a custom meter's hour in which its health query was ever empty.
+const Unhealthy Doubt = "unhealthy"
+
 // Closed reports whether hour h has ended and precedes the pinned hour.
 func Closed(h, pinned, now time.Time) bool {
 	return h.Before(pinned) && !now.Before(h.Add(hour.Length))

@@ -17,6 +17,8 @@ const maxNameBytes = 253
 // ErrLimit is wrapped by the errors for too many series or classes.
 var ErrLimit = errors.New("limit exceeded")
 
+var errTooManySeries = fmt.Errorf("%w: the query returns more than %d series; aggregate or narrow it, or split the meter", ErrLimit, meter.MaxSeries)
+
 // A Key is the workload and class that a series is billed to. Missing labels are empty.
 type Key struct {
 	Namespace, ControllerKind, Controller, Pod, Class string
@@ -43,7 +45,7 @@ func (c *Checker) key(ls Labels) Key {
 // be stored, and for an invalid sample at or after from, in Unix milliseconds.
 func (c *Checker) Admit(s *Series, from int64) (Key, error) {
 	if c.series++; c.series > meter.MaxSeries {
-		return Key{}, fmt.Errorf("%w: the query returns more than %d series; aggregate or narrow it, or split the meter", ErrLimit, meter.MaxSeries)
+		return Key{}, errTooManySeries
 	}
 	for _, bad := range s.Invalid {
 		if bad.At >= from {
@@ -69,4 +71,9 @@ func (c *Checker) Admit(s *Series, from int64) (Key, error) {
 		return Key{}, fmt.Errorf("%w: label %s has more than %d values; choose a classLabel with fewer, or narrow the query", ErrLimit, c.classLabel, meter.MaxClasses)
 	}
 	return k, nil
+}
+
+// attributes reports whether a label is part of the Key.
+func (c *Checker) attributes(label string) bool {
+	return label == NamespaceLabel || label == "pod" || label == "controller" || label == "controller_kind" || label == c.classLabel
 }

@@ -1,0 +1,123 @@
+package metering
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/spool"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+)
+
+const rowsBuffer = 256 << 10
+
+// A measuredHour is an hour between Prometheus and the database.
+type measuredHour struct {
+	postgres.Measurement
+
+	summary series.Summary
+}
+
+// collect measures and stores one hour. A failure concerns this hour alone, and err the run.
+func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error) {
+	before := m.at(h)
+	if m.held(h) && before.State == collection.Open && before.SameSource && !before.UpdatedAt.Before(h.Add(hour.Length)) {
+		return nil, nil // It is measured again when it can become final.
+	}
+	rows, err := spool.New(rowsBuffer)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+
+	after, failure := m.measure(ctx, h, rows)
+	if failure != nil {
+		return failure, nil //nolint:nilerr // See above.
+	}
+	switch {
+	case after.Doubt != "" && before.SameSource && after.Samples < before.Samples:
+		// Prometheus has lost samples that were already stored.
+		after.Rows, after.Samples, after.Digest, after.Rechecked = before.Rows, before.Samples, before.Digest, nil
+	case !bytes.Equal(after.Digest, before.Digest):
+		after.Usage = rows.Reader()
+	}
+	if after.State == collection.Final && after.Rows == 0 {
+		after.State = collection.Empty
+	}
+	if !changes(before, after) {
+		return nil, nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, m.Settings.Timeouts.DatabaseInsert)
+	defer cancel()
+	switch err := m.ledger.Store(ctx, m.Pool, &after.Measurement); {
+	case errors.Is(err, postgres.ErrSettled):
+		return nil, nil
+	case postgres.IsDataError(err):
+		return err, nil
+	case err != nil:
+		return nil, err
+	}
+	m.hours[h.Unix()] = after.MeasuredHour
+	for _, r := range after.Rechecked {
+		record := m.at(r.Hour)
+		record.FinalSamples = r.Samples
+		m.hours[r.Hour.Unix()] = record
+	}
+	m.outcome.add(before, after)
+	return nil, nil
+}
+
+// changes reports whether the ledger's record must be written.
+func changes(before postgres.MeasuredHour, after *measuredHour) bool {
+	end := after.Hour.Add(hour.Length)
+	return after.Usage != nil || before.UpdatedAt.Before(end) && !after.UpdatedAt.Before(end) ||
+		before.State != after.State || before.Doubt != after.Doubt || before.BookID != after.BookID || before.VersionID != after.VersionID
+}
+
+// measure decides the next state of an hour and writes its rows in COPY format.
+func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*measuredHour, error) {
+	window := series.Elapsed(h, m.Started)
+	healthy, err := m.meter.Healthy(ctx, window)
+	if err != nil {
+		return nil, err
+	}
+
+	before := m.at(h)
+	entry := collection.Entry{Hour: h, State: before.State, Doubt: before.Doubt, HasOpen: before.Rows > 0}
+	if before.Doubt != "" {
+		entry.DoubtedAt = &before.UpdatedAt
+	}
+	after := &measuredHour{}
+	after.MeasuredHour = postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true}
+	after.SumPerUnit = m.meter.SumPerUnit()
+	if after.State, after.Doubt = m.Settings.Limits.MeterState(entry, healthy, m.Pinned, m.Started); m.held(h) {
+		after.State = collection.Open
+	}
+
+	var late lateSamples
+	if after.State == collection.Final && m.meter.Kind == meter.Counter {
+		if late, err = m.findLateSamples(ctx, h); err != nil {
+			return nil, err
+		}
+		after.FinalSamples, after.Rechecked = late.count, late.rechecked
+	}
+
+	var encoded []byte
+	digest := sha256.New()
+	out := io.MultiWriter(rows, digest)
+	after.summary, err = m.meter.Usage(ctx, window, late.carried, func(row *series.Row) error {
+		encoded = m.ledger.AppendRow(encoded[:0], h, row)
+		_, err := out.Write(encoded)
+		return err
+	})
+	after.Rows, after.Samples, after.Digest, after.Uncounted = after.summary.Rows, after.summary.Samples, digest.Sum(nil), after.summary.Uncounted.Amount
+	return after, err
+}

@@ -1,0 +1,115 @@
+package metering
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/provider-finops/provider-finops/internal/billing/measure"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+)
+
+// maxSlowFailures is how often a meter may time out or exceed a limit in one run. Its
+// remaining hours then wait for the next.
+const maxSlowFailures = 2
+
+// A meterRun collects the hours of one meter in ascending order.
+type meterRun struct {
+	*run
+
+	meter   measure.Meter
+	refusal error // Why the meter cannot be measured at all.
+	unit    string
+	object  *corev1.ObjectReference // Nil if the CustomMeter is gone.
+	ledger  postgres.MeterLedger
+
+	first, last time.Time                       // The hours of its life.
+	hours       map[int64]postgres.MeasuredHour // The ledger by Unix time, kept up to date.
+	due         []time.Time
+
+	failedBefore, slowFailures int
+	outcome                    outcome
+}
+
+// plan gives up the hours beyond the backfill limit and selects the due ones.
+func (m *meterRun) plan(ctx context.Context) error {
+	oldest, end := m.Settings.Limits.Oldest(m.Pinned), m.last.Add(hour.Length)
+	missed, err := m.ledger.GiveUp(ctx, m.Pool, m.first, slices.MinFunc([]time.Time{oldest, end}, time.Time.Compare), m.Started)
+	if err != nil {
+		return err
+	}
+	m.reportMissed(ctx, missed)
+
+	records, err := m.ledger.Hours(ctx, m.Pool, oldest.Add(-hour.Length))
+	if err != nil {
+		return err
+	}
+	m.hours = map[int64]postgres.MeasuredHour{}
+	for _, record := range records {
+		m.hours[record.Hour.Unix()] = record
+		if record.State == collection.Failed && !record.Settled() {
+			m.failedBefore++
+		}
+	}
+	for h := slices.MaxFunc([]time.Time{oldest, m.first}, time.Time.Compare); h.Before(end); h = h.Add(hour.Length) {
+		if !m.at(h).Settled() {
+			m.due = append(m.due, h)
+		}
+	}
+	return nil
+}
+
+func (m *meterRun) at(h time.Time) postgres.MeasuredHour { return m.hours[h.Unix()] }
+
+// collectNext collects one hour and reports whether more are due. A failed hour is no error.
+func (m *meterRun) collectNext(ctx context.Context) (bool, error) {
+	m.due = slices.DeleteFunc(m.due, func(h time.Time) bool {
+		// After a slow failure, the other attempt goes to an hour that has not failed yet.
+		return m.slowFailures >= maxSlowFailures || m.slowFailures > 0 && m.at(h).State == collection.Failed
+	})
+	if len(m.due) == 0 {
+		return false, nil
+	}
+	h := m.due[0]
+	m.due = m.due[1:]
+
+	failure := m.refusal
+	if failure == nil {
+		var err error
+		if failure, err = m.collect(ctx, h); err != nil {
+			return false, err
+		}
+	}
+	if ctx.Err() != nil {
+		return false, context.Cause(ctx) // Do not record a cancellation as a failed hour.
+	}
+	if failure == nil {
+		return true, nil
+	}
+	if errors.Is(failure, measure.ErrTimeout) || errors.Is(failure, series.ErrLimit) {
+		m.slowFailures++
+	}
+	m.Log.Error(failure, "Cannot collect hour; the next run retries it", "meter", m.ledger.Meter, "hour", h.Format(time.RFC3339))
+	m.outcome.fail(h, failure)
+	return true, m.ledger.Fail(ctx, m.Pool, h, m.bookID(h), failure, m.Started)
+}
+
+// held reports whether an hour must wait for the one before it. Late samples in a gap move
+// a counter's increase to the earlier hour, so it would be billed twice otherwise.
+func (m *meterRun) held(h time.Time) bool {
+	return m.meter.Kind == meter.Counter && h.After(m.first) && !m.at(h.Add(-hour.Length)).Settled()
+}
+
+func (m *meterRun) bookID(h time.Time) int64 {
+	if row := m.book.At(h); row != nil {
+		return row.ID
+	}
+	return 0
+}

@@ -1,0 +1,94 @@
+// Package measure reads an hour of a custom meter from Prometheus. The collector and
+// kubectl finops meter try share it. Package series does the arithmetic.
+package measure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/spool"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+)
+
+const spoolBuffer = 256 << 10
+
+// ErrTimeout is wrapped by the error for a request that took longer than [Meter.Timeout].
+var ErrTimeout = errors.New("no complete response in time")
+
+// A Source runs queries. It is implemented by prometheus.Client.
+type Source interface {
+	Each(ctx context.Context, q prometheus.Query, visit func(*series.Series) error) error
+}
+
+// A Meter measures one custom meter. Its errors name the field of the CustomMeter.
+type Meter struct {
+	*series.Definition
+
+	Source  Source
+	Timeout time.Duration // Per request.
+}
+
+// Healthy reports whether the health query has a series at the end of every minute. Ask
+// before reading the usage, so that data arriving in between cannot hide an outage.
+func (m *Meter) Healthy(ctx context.Context, w series.Window) (bool, error) {
+	if w.Minutes == 0 {
+		return true, nil
+	}
+	minutes := 0
+	err := m.each(ctx, "healthQuery", eachMinute(m.Health(), w), func(s *series.Series) error {
+		minutes = max(minutes, len(s.Samples))
+		return nil
+	})
+	return minutes >= w.Minutes, err
+}
+
+// Usage calls yield with the rows of a window, in the order of their keys, after all
+// responses were complete. A Counter adds carried to its first minute.
+func (m *Meter) Usage(ctx context.Context, w series.Window, carried map[series.Key]decimal.Decimal, yield func(*series.Row) error) (series.Summary, error) {
+	if w.Minutes == 0 {
+		return series.Summary{}, nil
+	}
+	samples, err := spool.New(spoolBuffer)
+	if err != nil {
+		return series.Summary{}, err
+	}
+	defer samples.Close()
+
+	if m.Kind == meter.Counter {
+		counters, err := m.counters(ctx, w, samples)
+		for key, amount := range carried {
+			if err == nil {
+				err = counters.Carry(key, amount)
+			}
+		}
+		if err != nil {
+			return series.Summary{}, err
+		}
+		return counters.Rows(yield)
+	}
+
+	gauges, q := series.NewGauges(m.Definition, w, samples), eachMinute(m.Query, w)
+	q.Limit = meter.MaxSeries
+	if err := m.each(ctx, "query", q, gauges.Add); err != nil {
+		return series.Summary{}, err
+	}
+	return gauges.Rows(yield)
+}
+
+func eachMinute(expr string, w series.Window) prometheus.Query {
+	return prometheus.Query{Expr: expr, Start: w.Start.Add(time.Minute), End: w.End(), Step: time.Minute}
+}
+
+func (m *Meter) each(ctx context.Context, field string, q prometheus.Query, visit func(*series.Series) error) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, m.Timeout, fmt.Errorf("%w (%s); simplify the query or raise the timeout", ErrTimeout, m.Timeout))
+	defer cancel()
+	if err := m.Source.Each(ctx, q, visit); err != nil {
+		return fmt.Errorf("spec.prometheus.%s: %w", field, err)
+	}
+	return nil
+}

@@ -1,0 +1,1 @@
+DELETE FROM custom_usage WHERE cluster_id = @cluster_id AND meter = @meter AND hour = @hour;

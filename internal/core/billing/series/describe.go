@@ -1,0 +1,27 @@
+package series
+
+import (
+	"fmt"
+	"math/big"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+)
+
+// Quantity converts a sum of minutes to the meter's unit, rounded to nine places.
+func (d *Definition) Quantity(sum decimal.Decimal) string {
+	text := new(big.Rat).Quo(sum.Rat(), d.SumPerUnit().Rat()).FloatString(9)
+	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+}
+
+// DescribeUncounted explains [Summary.Uncounted].
+func (d *Definition) DescribeUncounted(f Finding, unit string) string {
+	return fmt.Sprintf("up to %s %s of %d series, such as of %.200q, are not counted because their counters are not known to have started from zero. "+
+		"For new counters, set startTimeQuery; for relabelled ones, list the changed labels in ignoreLabels", d.Quantity(f.Amount), unit, f.Series, f.Example)
+}
+
+// DescribeCopies explains [Summary.Copies].
+func (d *Definition) DescribeCopies(f Finding, unit string) string {
+	return fmt.Sprintf("%s %s of %d series, such as of %.200q, may be counted twice: they follow series that differ only in how they were scraped. "+
+		"If they are copies, select one in the query, or list the differing labels in ignoreLabels", d.Quantity(f.Amount), unit, f.Series, f.Example)
+}

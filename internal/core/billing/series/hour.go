@@ -1,0 +1,147 @@
+package series
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+)
+
+const minuteMillis = int64(time.Minute / time.Millisecond)
+
+// A Window is the first Minutes of an hour.
+type Window struct {
+	Start   time.Time
+	Minutes int
+}
+
+// Elapsed returns the whole minutes of an hour that have passed.
+func Elapsed(hour, now time.Time) Window {
+	return Window{Start: hour, Minutes: int(min(max(now.Sub(hour), 0), time.Hour) / time.Minute)}
+}
+
+// End returns the end of the last minute.
+func (w Window) End() time.Time { return w.Start.Add(time.Duration(w.Minutes) * time.Minute) }
+
+// A Row is the usage of one workload and class in an hour. Divide by
+// [Definition.SumPerUnit] to get the meter's unit.
+type Row struct {
+	Key
+
+	Minutes [charge.MinutesPerHour]decimal.Decimal
+	Total   decimal.Decimal
+
+	// Carried is the part of the first minute that belongs to the previous hour.
+	Carried decimal.Decimal
+}
+
+// A Summary describes the rows of an hour.
+type Summary struct {
+	Series  int   // With samples in the hour.
+	Samples int64 // In the hour.
+	Rows    int64
+	Total   decimal.Decimal
+
+	// Uncounted is the most that counters may have counted in addition: first samples that
+	// are not known to start from zero, and values around resets that are not certain.
+	Uncounted Finding
+
+	// Copies is what was billed for series that look like copies of others.
+	Copies Finding
+}
+
+// A Finding is an amount in the unit of [Row.Total], and the series that it comes from.
+type Finding struct {
+	Amount  decimal.Decimal
+	Series  int
+	Example Key
+}
+
+// Add adds another finding.
+func (f *Finding) Add(other Finding) {
+	if other.Amount.Sign() == 0 {
+		return
+	}
+	if f.Series == 0 {
+		f.Example = other.Example
+	}
+	f.Amount, f.Series = f.Amount.Add(other.Amount), f.Series+other.Series
+}
+
+// String names the workload, as in shop/web-1.
+func (k Key) String() string {
+	return strings.TrimSuffix(cmp.Or(k.Namespace, "(no namespace)")+"/"+cmp.Or(k.Pod, k.Controller), "/")
+}
+
+func (k *Key) compare(o *Key) int {
+	if k == o {
+		return 0
+	}
+	if n := strings.Compare(k.Namespace, o.Namespace); n != 0 {
+		return n
+	}
+	return cmp.Or(strings.Compare(k.ControllerKind, o.ControllerKind), strings.Compare(k.Controller, o.Controller),
+		strings.Compare(k.Pod, o.Pod), strings.Compare(k.Class, o.Class))
+}
+
+// table holds what gauges and counters share. Series of one Key need not be adjacent in a
+// result, so their samples wait in the spool.
+type table struct {
+	store
+
+	start, end int64 // Unix milliseconds.
+	checker    *Checker
+	keys       map[Key]*Key
+	summary    Summary
+}
+
+func newTable(d *Definition, w Window, spool Spool) table {
+	return table{store: store{spool: spool}, start: w.Start.UnixMilli(), end: w.End().UnixMilli(), checker: NewChecker(d), keys: map[Key]*Key{}}
+}
+
+func (t *table) intern(k Key) *Key {
+	known := t.keys[k]
+	if known == nil {
+		known = new(k)
+		t.keys[k] = known
+	}
+	return known
+}
+
+// rows calls add for each item in the order of the keys, and yield after the last item of a
+// key unless its total is zero. Items with one key keep their order.
+func rows[T any](t *table, items []T, key func(T) *Key, add func(T, *Row) error, yield func(*Row) error) (Summary, error) {
+	slices.SortStableFunc(items, func(a, b T) int { return key(a).compare(key(b)) })
+	var row Row
+	for i, item := range items {
+		if err := add(item, &row); err != nil {
+			return Summary{}, err
+		}
+		if i+1 < len(items) && key(items[i+1]) == key(item) {
+			continue
+		}
+		row.Key = *key(item)
+		for _, value := range &row.Minutes {
+			row.Total = row.Total.Add(value)
+		}
+		if row.Total.Sign() > 0 {
+			if row.Total.Cmp(maxTotal) >= 0 {
+				return Summary{}, fmt.Errorf("the usage of %s has more than %d digits; divide it in the query", row.Key, decimal.MaxDigits-1)
+			}
+			t.summary.Rows, t.summary.Total = t.summary.Rows+1, t.summary.Total.Add(row.Total)
+			if err := yield(&row); err != nil {
+				return Summary{}, err
+			}
+		}
+		row = Row{}
+	}
+	t.summary.Series = t.checker.series
+	return t.summary, nil
+}
+
+// maxTotal keeps the stored minutes within what [decimal.Parse] reads.
+var maxTotal, _ = decimal.Parse("1e29")
