@@ -1,6 +1,8 @@
 DROP INDEX subscriptions_with_quantities;
 DROP FUNCTION finops_schedule(JSONB);
 ALTER TABLE current_pricebooks DROP COLUMN schedule;
+DROP FUNCTION finops_refuse_older_collector, finops_has_newer_terms CASCADE;
+DROP TABLE custom_unbilled;
 
 CREATE OR REPLACE VIEW partition_spans AS
 SELECT parent.relname::text AS parent, part.span

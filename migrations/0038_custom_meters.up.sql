@@ -94,6 +94,62 @@ CREATE TRIGGER settled_usage_is_not_updated AFTER UPDATE ON custom_usage
 CREATE TRIGGER settled_usage_is_not_deleted AFTER DELETE ON custom_usage
     REFERENCING OLD TABLE AS changed EXECUTE FUNCTION finops_keep_settled_usage();
 
+-- The few hours that metrics report.
+CREATE INDEX custom_meter_hours_of_note ON custom_meter_hours (cluster_id, meter) WHERE state = 'failed' OR doubt IS NOT NULL;
+
+-- The usage of custom meters that charge runs found in settled hours and did not bill.
+CREATE TABLE custom_unbilled (
+    hour        TIMESTAMPTZ NOT NULL,
+    counted_at  TIMESTAMPTZ NOT NULL,
+    cluster_id  TEXT COLLATE "C" NOT NULL,
+    meter       TEXT COLLATE "C" NOT NULL,
+    reason      TEXT COLLATE "C" NOT NULL,
+    quantity    NUMERIC NOT NULL,
+
+    CONSTRAINT custom_unbilled_pkey PRIMARY KEY (cluster_id, meter, hour, reason),
+    CONSTRAINT unbilled_reason_is_known CHECK (reason IN ('NoSubscription', 'NoNamespace', 'NoRate', 'NoMeter'))
+);
+
+CREATE INDEX custom_unbilled_by_time ON custom_unbilled (cluster_id, counted_at);
+
+-- Whether a charge collector that predates this migration would charge an Offering wrongly.
+CREATE FUNCTION finops_has_newer_terms(spec JSONB) RETURNS BOOLEAN
+    LANGUAGE sql IMMUTABLE
+    RETURN spec @? '$.pricing.customMeters[*]'
+        OR spec @? '$.pricing.subscriptionFee ? (@.proration == "Exact" || @.billMinPeriods == true)';
+
+-- Such a collector is recognized by its staging table for charges. It lists the Subscriptions of a transaction in
+-- staged_windows before it merges charges, advances watermarks or closes out, and releases none after a failure.
+CREATE FUNCTION finops_refuse_older_collector() RETURNS TRIGGER
+    LANGUAGE plpgsql
+AS $$
+DECLARE
+    staged   CONSTANT REGCLASS := to_regclass('pg_temp.staged_charges');
+    offering TEXT;
+BEGIN
+    IF staged IS NULL OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = staged AND attname = 'exact_unit_price_micros') THEN
+        RETURN NULL;
+    END IF;
+    SELECT o.namespace || '/' || o.name INTO offering
+      FROM offerings AS o
+      JOIN subscriptions AS s
+        ON (s.cluster_id, s.offering_namespace, s.offering_name) = (o.cluster_id, o.namespace, o.name)
+       AND coalesce(s.offering_uid, o.uid) = o.uid
+     WHERE finops_has_newer_terms(o.spec) AND s.uid IN (SELECT subscription_uid FROM pg_temp.staged_windows)
+     LIMIT 1;
+    IF FOUND THEN
+        RAISE EXCEPTION 'this collector is too old for the terms of Offering %; run the image of the current release', offering
+            USING ERRCODE = 'feature_not_supported';
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+CREATE TRIGGER collector_knows_the_terms BEFORE INSERT ON subscription_charges
+    FOR EACH STATEMENT EXECUTE FUNCTION finops_refuse_older_collector();
+CREATE TRIGGER collector_knows_the_terms BEFORE INSERT ON subscription_watermarks
+    FOR EACH STATEMENT EXECUTE FUNCTION finops_refuse_older_collector();
+
 -- The history of declared quantities.
 CREATE INDEX subscriptions_with_quantities ON subscriptions (cluster_id, uid, id) WHERE spec ? 'quantities';
 
@@ -218,6 +274,15 @@ BEGIN
     IF NOT needed AND parent <> 'subscription_charges' THEN
         EXECUTE format('SELECT EXISTS (SELECT FROM %I.subscription_charges'
             ' WHERE cluster_id = $1 AND window_start < $2 AND NOT finalized)', home)
+            INTO needed USING cluster, ends;
+    END IF;
+    IF NOT needed AND parent = 'custom_usage' THEN
+        -- No collector settles the last hours of a deleted meter, or those of a declared one.
+        EXECUTE format('SELECT EXISTS (SELECT FROM %1$I.custom_meter_hours AS h'
+            ' JOIN (SELECT DISTINCT ON (name) name, spec, deleted_at FROM %1$I.custom_meters WHERE cluster_id = $1'
+            ' ORDER BY name, id DESC) AS m ON m.name = h.meter AND m.deleted_at IS NULL AND m.spec ? ''prometheus'''
+            ' WHERE h.cluster_id = $1 AND h.hour >= $2 - interval ''1 month'' AND h.hour < $2'
+            ' AND h.state IN (''open'', ''failed'') AND h.doubt IS DISTINCT FROM ''missed'')', home)
             INTO needed USING cluster, ends;
     END IF;
     IF NOT needed AND parent = 'subscription_charges' THEN

@@ -47,6 +47,9 @@ var validRows = map[string]record{
 		"hour": "2026-11-10T10:00:00Z", "updated_at": "2026-11-10T11:01:00Z", "meter_version_id": 1, "pricebook_id": 1, "row_count": 1,
 		"attempts": 1, "cluster_id": "default", "meter": "storage", "state": "final", "sum_per_unit": 60,
 	},
+	"custom_unbilled": {
+		"hour": "2026-11-10T10:00:00Z", "counted_at": "2026-11-10T11:01:00Z", "cluster_id": "default", "meter": "storage", "reason": "NoRate", "quantity": 1,
+	},
 	"custom_usage": {
 		"hour": "2026-11-10T10:00:00Z", "cluster_id": "default", "meter": "storage", "namespace": "team-a", "controller_kind": "",
 		"controller": "", "pod": "", "class": "ssd", "total": 60, "minutes": "1*60",
@@ -248,6 +251,7 @@ var violations = map[string][]violation{
 	"window_is_one_hour":         {{"", "subscription_charges", record{"window_end": "2026-11-10T12:00:00Z"}}},
 	"hour_names_its_book":        {{"An hour must be priced by stored rates.", "custom_meter_hours", record{"pricebook_id": 99}}},
 	"hour_names_its_meter":       {{"An hour must be measured by a stored query.", "custom_meter_hours", record{"meter_version_id": 99}}},
+	"unbilled_reason_is_known":   {{"Alerts select by the reason.", "custom_unbilled", record{"reason": "Other"}}},
 	"unit_is_positive":           {{"Quantities are divided by it.", "custom_meter_hours", record{"sum_per_unit": 0}}},
 	"total_is_a_quantity":        {{"Negative usage would be a refund.", "custom_usage", record{"total": -1}}},
 	"source_is_known":            {{"An unknown meter would be missing from totals.", "subscription_charges", record{"charge_source": "cpuHours"}}},

@@ -83,6 +83,20 @@ func TestUpgrade(t *testing.T) {
 		t.Errorf("unexpected warning on %s: %s: %s", e.InvolvedObject.Name, e.Reason, e.Message)
 	}
 
+	if *previous != "" {
+		// The next hour must not become final once the Offerings have a custom meter.
+		_, err := in.DB.Exec(t.Context(), `INSERT INTO offerings (cluster_id, uid, namespace, name, generation, content_hash, spec, valid_from)
+			SELECT DISTINCT ON (uid) cluster_id, uid, namespace, name, generation, 'custom', jsonb_set(spec, '{pricing,customMeters}', '[{"name": "disk"}]'),
+				valid_from + '1s' FROM offerings ORDER BY uid, id DESC`)
+		must(t, err)
+		old := *in
+		old.Binary = *previous
+		if out, err := old.Collect("charges-hourly", hour.Add(125*time.Minute)); err == nil || !strings.Contains(out+err.Error(), "too old for the terms") {
+			t.Errorf("the previous charge collector was not refused: %v\n%s", err, out)
+		}
+		verify(2058+5, 484_699_690+445_400)
+	}
+
 	t.Run("DetectsChangedCharge", func(t *testing.T) {
 		_, err := in.DB.Exec(t.Context(), `ALTER TABLE subscription_charges_2027_02 DISABLE TRIGGER USER;
 			UPDATE subscription_charges SET amount_micros = amount_micros + 1 WHERE amount_micros = 300000000`)

@@ -46,12 +46,19 @@ func (c *checker) costJobs(ctx context.Context) Check {
 		return unreadable(err)
 	}
 	var faults []string
-	var charges, allocations, idle bool
+	var charges, allocations, meters, idle bool
 	for _, job := range jobs.Items {
 		if job.DeletionTimestamp != nil {
 			continue
 		}
-		charges, allocations = charges || objects.CollectsCharges(&job), allocations || !objects.CollectsCharges(&job)
+		switch {
+		case objects.CollectsCharges(&job):
+			charges = true
+		case job.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection:
+			meters = true
+		default:
+			allocations = true
+		}
 		idle = idle || objects.CollectsIdle(&job)
 		if fault := c.costJobFault(&job); fault != "" {
 			faults = append(faults, fmt.Sprintf("%s %s", client.ObjectKeyFromObject(&job), fault))
@@ -62,27 +69,52 @@ func (c *checker) costJobs(ctx context.Context) Check {
 		return newCheck(Fail, "Create a CostJob of type SubscriptionChargeCollection.", "no CostJob charges Subscriptions")
 	case len(faults) > 0:
 		return newCheck(Fail, "Run kubectl describe costjob for its events and execution history.", "%s", abridge(faults))
-	case !allocations:
-		return newCheck(Warn, "Create a CostJob of type ResourceCostCollection, unless all Offerings have only fees.", "no CostJob collects usage")
 	}
-	if !idle {
-		if sharing := c.offeringsSharingIdle(ctx); len(sharing) > 0 {
-			return newCheck(Warn, "Set collectIdle on the ResourceCostCollection CostJob.", "no CostJob collects the idle cost shared by %s", abridge(sharing))
-		}
+	return c.collectors(ctx, allocations, meters, idle)
+}
+
+// collectors checks that all usage has a CostJob, given the kinds that exist.
+func (c *checker) collectors(ctx context.Context, allocations, meters, idle bool) Check {
+	needs := c.readNeeds(ctx)
+	switch {
+	case !meters && len(needs.measured) > 0:
+		return newCheck(Fail, "Create a CostJob of type CustomMeterCollection.", "no CostJob collects the CustomMeters %s", abridge(needs.measured))
+	case !allocations && (needs.builtIn || !needs.custom):
+		return newCheck(Warn, "Create a CostJob of type ResourceCostCollection, unless all Offerings have only fees.", "no CostJob collects usage")
+	case !idle && len(needs.sharingIdle) > 0:
+		return newCheck(Warn, "Set collectIdle on the ResourceCostCollection CostJob.", "no CostJob collects the idle cost shared by %s", abridge(needs.sharingIdle))
+	case needs.custom:
+		return newCheck(OK, "", "the collectors are on schedule")
 	}
 	return newCheck(OK, "", "both collectors are on schedule")
 }
 
-// offeringsSharingIdle returns nothing if the Offerings cannot be listed.
-func (c *checker) offeringsSharingIdle(ctx context.Context) (names []string) {
+// collectionNeeds says which usage an installation bills.
+type collectionNeeds struct {
+	builtIn, custom bool     // An Offering has a built-in meter; a CustomMeter exists.
+	measured        []string // The Prometheus meters.
+	sharingIdle     []string // Offerings.
+}
+
+// readNeeds ignores the kinds that cannot be listed.
+func (c *checker) readNeeds(ctx context.Context) (needs collectionNeeds) {
 	var offerings v1alpha1.OfferingList
 	_ = c.Cluster.List(ctx, &offerings)
 	for _, o := range offerings.Items {
-		if share := o.Spec.Pricing.ShareIdle; share != nil && *share {
-			names = append(names, client.ObjectKeyFromObject(&o).String())
+		terms, _ := objects.Terms(o.Spec.Pricing)
+		needs.builtIn = needs.builtIn || len(terms.Meters) > 0
+		if terms.ShareIdle {
+			needs.sharingIdle = append(needs.sharingIdle, client.ObjectKeyFromObject(&o).String())
 		}
 	}
-	return names
+	var meters v1alpha1.CustomMeterList
+	_ = c.Cluster.List(ctx, &meters)
+	for _, m := range meters.Items {
+		if needs.custom = true; m.Spec.Prometheus != nil {
+			needs.measured = append(needs.measured, m.Name)
+		}
+	}
+	return needs
 }
 
 // costJobFault returns what is wrong with a CostJob, or "".
@@ -160,7 +192,7 @@ func (c *checker) stuckDeletions(ctx context.Context) Check {
 		}
 	}
 	if len(stuck) > 0 {
-		return newCheck(Warn, "Read the Deleting condition, and check that the controller and both collectors run.", "the deletion is overdue for %s", abridge(stuck))
+		return newCheck(Warn, "Read the Deleting condition, and check that the controller and the collectors run.", "the deletion is overdue for %s", abridge(stuck))
 	}
 	return newCheck(OK, "", "no deletion is overdue")
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // A CustomUsageStream reads the measured and declared usage of custom meters, for any number
-// of Subscriptions, with three statements. Calls to Take must be ordered by index and hour.
+// of Subscriptions, with at most three statements. Calls to Take must be ordered by index and hour.
 type CustomUsageStream struct {
 	subscriptions []postgres.CustomSubscription
 	declarations  map[string][]charge.Declaration

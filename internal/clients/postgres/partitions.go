@@ -26,8 +26,9 @@ type MonthlyTable string
 
 // The partitioned tables.
 const (
-	AllocationMonths MonthlyTable = "provider_allocations"
-	ChargeMonths     MonthlyTable = "subscription_charges"
+	AllocationMonths  MonthlyTable = "provider_allocations"
+	CustomUsageMonths MonthlyTable = "custom_usage"
+	ChargeMonths      MonthlyTable = "subscription_charges"
 )
 
 // DropMonths drops the partitions that ended at least the given number of days

@@ -45,15 +45,15 @@ func (cfg Config) buckets(ctx context.Context) ([]string, error) {
 	return found, nil
 }
 
-// sums returns the total and per-source amounts of a bucket's rows, formatted like
+// sums returns the total and per-meter amounts of a bucket's rows, formatted like
 // formatBucket.
 func (cfg Config) sums(ctx context.Context, uid string, b v1alpha1.CostBucket) (string, error) {
 	lines, err := cfg.queryStrings(ctx, `
 SELECT coalesce(sum(amount), 0) || coalesce(string_agg(' ' || charge_source || '=' || amount, '' ORDER BY charge_source COLLATE "C"), '')
-  FROM (SELECT charge_source, sum(amount_micros) AS amount
+  FROM (SELECT split_part(charge_source, '/', 1) AS charge_source, sum(amount_micros) AS amount
           FROM subscription_charges
          WHERE cluster_id = $1 AND subscription_uid = $2 AND window_start >= $3 AND window_start < $4
-         GROUP BY charge_source
+         GROUP BY 1
         HAVING sum(amount_micros) > 0) AS by_source`, cfg.Cluster, uid, b.Start.Time, b.EndExclusive.Time)
 	if err != nil {
 		return "", err

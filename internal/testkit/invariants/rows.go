@@ -17,7 +17,7 @@ import (
 // message per violation, prefixed with the name of the invariant.
 func (cfg Config) rows(ctx context.Context) ([]string, error) {
 	var all []string
-	for _, sql := range []string{uniqueChargesSQL, triggerEnabledSQL, withinActivePeriodSQL, gapsSQL, stableTimestampsSQL} {
+	for _, sql := range []string{uniqueChargesSQL, triggerEnabledSQL, withinActivePeriodSQL, gapsSQL, settledMetersSQL, stableTimestampsSQL} {
 		found, err := cfg.queryStrings(ctx, sql, cfg.Cluster)
 		if err != nil {
 			return nil, err
@@ -74,6 +74,16 @@ SELECT concat_ws(' ', 'BilledPeriod:', v.namespace || '/' || v.name, 'has no fin
    AND NOT EXISTS (SELECT FROM subscription_charges AS c
                     WHERE c.cluster_id = $1 AND c.subscription_uid = w.subscription_uid AND c.charge_source = 'subscription'
                       AND c.window_start = h AND c.finalized)
+ ORDER BY 1`
+
+	// A custom meter's final row has the rates that the ledger settled for its hour.
+	settledMetersSQL = `
+SELECT concat_ws(' ', 'ConsistentAmounts:', c.subscription_uid, c.window_start, c.charge_source, 'is final with PriceBook', c.pricebook_id,
+       'but the ledger has', coalesce(l.state, 'no entry'), l.pricebook_id)
+  FROM subscription_charges AS c
+  LEFT JOIN custom_meter_hours AS l ON l.cluster_id = $1 AND l.meter = split_part(c.charge_source, '/', 1) AND l.hour = c.window_start
+ WHERE c.cluster_id = $1 AND c.finalized AND c.exact_unit_price_micros IS NOT NULL
+   AND ((l.state = 'final' OR l.doubt = 'missed') AND l.pricebook_id = c.pricebook_id) IS NOT TRUE
  ORDER BY 1`
 
 	// Once set, a timestamp is the same in all later versions.

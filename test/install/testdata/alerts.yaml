@@ -21,6 +21,9 @@ tests:
       - {series: 'finops_subscriptions_charges_parked', values: 0x48}
       - {series: 'finops_subscriptions_waiting_release{gate="minPeriods"}', values: 1x48}
       - {series: 'finops_mirror_errors_total', values: 1x11 2x36}
+      - {series: 'finops_custom_meter_lagging_hours', values: 0x11 1x11 0x24}
+      - {series: 'finops_custom_meter_incomplete_hours', values: 3x48}
+      - {series: 'finops_custom_meter_unbilled_quantity{reason="NoSubscription"}', values: 5x48}
       - {series: 'finops_usage_unrated_ratio', values: 0x48}
       - {series: 'finops_usage_unclaimed_ratio', values: 0.3x48}
     promql_expr_test:
@@ -121,6 +124,30 @@ tests:
         exp_samples:
           - {labels: '{alertname="FinOpsUsageUnrated"}', value: 1}
           - {labels: '{alertname="FinOpsUsageUnclaimed"}', value: 1}
+  - name: one custom meter fails and another is doubtful
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_custom_meter_failed_hours{meter="a"}', values: 1x48}
+      - {series: 'finops_custom_meter_doubtful_hours{meter="a"}', values: 0x48}
+      - {series: 'finops_custom_meter_failed_hours{meter="b"}', values: 0x48}
+      - {series: 'finops_custom_meter_doubtful_hours{meter="b"}', values: 1x11 0x36}
+      - {series: 'finops_custom_meter_lagging_hours{meter="a"}', values: 1x48}
+      - {series: 'finops_custom_meter_incomplete_hours{meter="b"}', values: 0x11 1x36}
+      - {series: 'finops_custom_meter_unbilled_quantity{meter="b",reason="NoRate"}', values: _x12 2x36}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="FinOpsMeterFailing"}', value: 2}
+      - expr: *firing
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{alertname="FinOpsMeterFailing"}', value: 1}
+          - {labels: '{alertname="FinOpsMeterBehind"}', value: 1}
+          - {labels: '{alertname="FinOpsMeterHoursIncomplete"}', value: 1}
+          - {labels: '{alertname="FinOpsMeterUsageUnbilled"}', value: 1}
   - name: totals grow after an hour, one of them while the pod is replaced
     interval: 5m
     input_series:

@@ -50,7 +50,7 @@ are compared across pods, because increase() misses a change during a restart.
   for: 15m
   labels: {severity: warning}
   annotations:
-    summary: Charges are not becoming final. Check both CostJobs.
+    summary: Charges are not becoming final. Check the CostJobs.
 - alert: FinOpsChargesParked
   expr: max(finops_subscriptions_charges_parked) > 0
   for: 5m
@@ -106,6 +106,28 @@ are compared across pods, because increase() misses a change during a restart.
   labels: {severity: warning}
   annotations:
     summary: GPUs were not billed because OpenCost reports no usage or no count for them.
+- alert: FinOpsMeterFailing
+  expr: max by (meter) (finops_custom_meter_failed_hours + finops_custom_meter_doubtful_hours) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: Hours of a custom meter failed or are doubtful. Check the events of the CostJobs.
+- alert: FinOpsMeterBehind
+  expr: max by (meter) (finops_custom_meter_lagging_hours) > 0
+  for: {{ add 1 $hours }}h
+  labels: {severity: warning}
+  annotations:
+    summary: Past hours of a custom meter are not settled. Check Prometheus and the CustomMeterCollection CostJob.
+- alert: FinOpsMeterHoursIncomplete
+  expr: max by (meter) (finops_custom_meter_incomplete_hours) > min by (meter) (min_over_time(finops_custom_meter_incomplete_hours[6h]))
+  labels: {severity: warning}
+  annotations:
+    summary: An hour of a custom meter was settled without complete usage.
+- alert: FinOpsMeterUsageUnbilled
+  expr: max by (meter, reason) (finops_custom_meter_unbilled_quantity{reason!="NoSubscription"}) > 0
+  labels: {severity: warning}
+  annotations:
+    summary: Usage of a custom meter has no rate or namespace, or its Offering lacks the meter. Check the events of the charge CostJob.
 - alert: FinOpsUsageUnrated
   expr: max by (meter) (finops_usage_unrated_ratio) > 0
   for: 15m

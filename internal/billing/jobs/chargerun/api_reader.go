@@ -24,8 +24,10 @@ type snapshot struct {
 
 	// feeCurrency is the currency of the active PriceBook, or empty if there is none.
 	feeCurrency string
+	priceBooks  []v1alpha1.PriceBook
 
 	hasAllocationJob bool // A ResourceCostCollection CostJob exists.
+	hasMeterJob      bool // A CustomMeterCollection CostJob exists.
 	hasIdleJob       bool // A CostJob collects idle cost.
 	hasChargeJob     bool // A CostJob that collects charges exists.
 
@@ -141,6 +143,7 @@ func (r apiReader) readPriceBooks(ctx context.Context, snap *snapshot) error {
 		if err != nil {
 			return fmt.Errorf("cannot list PriceBooks: %w", err)
 		}
+		snap.priceBooks = append(snap.priceBooks, *b)
 		if b.Status.Active {
 			active = append(active, b.Spec.Currency)
 		}
@@ -157,6 +160,7 @@ func (r apiReader) readCostJobs(ctx context.Context, snap *snapshot) error {
 			return fmt.Errorf("cannot list CostJobs: %w", err)
 		}
 		snap.hasAllocationJob = snap.hasAllocationJob || j.Spec.Type == v1alpha1.CostJobTypeResourceCostCollection
+		snap.hasMeterJob = snap.hasMeterJob || j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection
 		snap.hasIdleJob = snap.hasIdleJob || objects.CollectsIdle(j)
 		snap.hasChargeJob = snap.hasChargeJob || objects.CollectsCharges(j)
 		if j.Namespace == r.costJob.Namespace && j.Name == r.costJob.Name {

@@ -2,23 +2,26 @@ package chargerun
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
+	"math/big"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
 const (
-	// batchWriterConns is the number of connections that a batchWriter holds at once.
+	// batchWriterConns is the number of the pool's connections that a batchWriter holds at once.
 	batchWriterConns = 2
 
-	// closeTimeout limits closing the read connection.
+	// closeTimeout limits closing the read connections.
 	closeTimeout = 5 * time.Second
 )
 
@@ -30,6 +33,7 @@ type batchWriter struct {
 	maxAmount money.Micros
 
 	readConn, writeConn *pgxpool.Conn
+	customConn          *pgx.Conn            // Nil without custom meters.
 	metered             []*subscriptionState // In the order staged on readConn.
 	payers              []charge.Meters      // See payerOf.
 	rows                []charge.Row         // Buffer reused by computeRows.
@@ -39,56 +43,65 @@ type batchWriter struct {
 
 // batchTotals accumulate over the batches of a run.
 type batchTotals struct {
-	counts  rowCounts
-	tally   usageTally
-	unrated unratedUsage
+	counts   rowCounts
+	tally    usageTally
+	unbilled unbilledUsage
 }
 
-// openBatchWriter acquires and prepares both connections. The caller must call close.
+// openBatchWriter acquires and prepares the connections. The caller must call close.
 func openBatchWriter(ctx context.Context, db database, p plan, maxAmount money.Micros) (*batchWriter, error) {
-	readConn, err := db.pool.Acquire(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("cannot connect to read usage: %w", err)
-	}
-	writeConn, err := db.pool.Acquire(ctx)
-	if err != nil {
-		readConn.Release()
-		return nil, fmt.Errorf("cannot connect to write charges: %w", err)
-	}
-
-	w := &batchWriter{db: db, plan: p, maxAmount: maxAmount, readConn: readConn, writeConn: writeConn}
+	w := &batchWriter{db: db, plan: p, maxAmount: maxAmount}
 	w.totals.tally.sum = charge.Claims{}
 	for _, s := range p.subs {
 		if s.chargeable() && s.calculator.Metered() {
 			w.metered = append(w.metered, s)
 		}
 	}
-	if len(w.metered) > 0 {
-		err = postgres.StageUsage(ctx, readConn, db.clusterID, w.meteredSubscriptions())
-	}
-	if err == nil {
-		err = postgres.PrepareCharges(ctx, writeConn)
-	}
-	if err != nil {
+	if err := w.connect(ctx); err != nil {
 		w.close(ctx)
 		return nil, err
 	}
 	return w, nil
 }
 
+func (w *batchWriter) connect(ctx context.Context) (err error) {
+	if err := w.connectCustom(ctx); err != nil {
+		return err
+	}
+	if w.readConn, err = w.db.pool.Acquire(ctx); err != nil {
+		return fmt.Errorf("cannot connect to read usage: %w", err)
+	}
+	if w.writeConn, err = w.db.pool.Acquire(ctx); err != nil {
+		return fmt.Errorf("cannot connect to write charges: %w", err)
+	}
+	if len(w.metered) > 0 {
+		if err := postgres.StageUsage(ctx, w.readConn, w.db.clusterID, w.meteredSubscriptions()); err != nil {
+			return err
+		}
+	}
+	return postgres.PrepareCharges(ctx, w.writeConn)
+}
+
 func (w *batchWriter) close(ctx context.Context) {
-	w.writeConn.Release()
-	// The read session is configured for usage queries, so it must not return to the pool.
+	if w.writeConn != nil {
+		w.writeConn.Release()
+	}
+	// The read sessions are configured for usage queries, so they must not return to the pool.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
-	_ = w.readConn.Hijack().Close(ctx)
+	if w.readConn != nil {
+		_ = w.readConn.Hijack().Close(ctx)
+	}
+	if w.customConn != nil {
+		_ = w.customConn.Close(ctx)
+	}
 }
 
 // write stores a batch in one transaction. If its hours have no charges yet, it
 // copies directly into the table; the run's lock excludes other writers.
 func (w *batchWriter) write(ctx context.Context, b batch) error {
 	var written, deleted int64
-	w.totals.tally.hours = map[time.Time]charge.Claims{}
+	w.totals.tally.hours, w.totals.unbilled.batch = map[time.Time]charge.Claims{}, map[postgres.UnbilledKey]*big.Rat{}
 	err := pgx.BeginFunc(ctx, w.writeConn, func(tx pgx.Tx) error {
 		hasRows, err := postgres.HasCharges(ctx, tx, w.db.clusterID, b.hours)
 		if err != nil {
@@ -103,6 +116,9 @@ func (w *batchWriter) write(ctx context.Context, b batch) error {
 			return err
 		}
 		if err := postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, w.totals.tally.hours); err != nil {
+			return err
+		}
+		if err := postgres.AddCustomUnbilled(ctx, tx, w.db.clusterID, w.db.now, w.totals.unbilled.rows()); err != nil {
 			return err
 		}
 		if err := w.advanceWatermarks(ctx, tx, b, hasRows); err != nil {
@@ -156,19 +172,20 @@ func (w *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.C
 	return func(yield func(postgres.Charge, error) bool) {
 		usage := w.openUsage(ctx, b)
 		defer usage.Close()
+		custom, customOrder := w.openCustomUsage(ctx, b)
+		defer custom.Close()
 
-		nextMetered := 0 // Index into w.metered.
+		meteredOrder := streamOrder{subs: w.metered}
 		for _, s := range w.plan.subs {
-			index := -1
-			if nextMetered < len(w.metered) && w.metered[nextMetered] == s {
-				index = nextMetered
-				nextMetered++
-			}
+			index, customIndex := meteredOrder.indexOf(s), customOrder.indexOf(s)
 			if !s.chargeable() {
 				continue
 			}
-			rows, err := w.computeRows(s, b, func(window time.Time) []charge.Usage { return usage.Take(index, window) })
-			if err := usage.Err(); err != nil {
+			rows, err := w.computeRows(s, b, func(window time.Time) ([]charge.Usage, objects.CustomUsage, error) {
+				taken, err := custom.Take(customIndex, window)
+				return usage.Take(index, window), taken, err
+			})
+			if err := errors.Join(usage.Err(), custom.Err()); err != nil {
 				yield(postgres.Charge{}, err)
 				return
 			}
@@ -187,22 +204,30 @@ func (w *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.C
 
 // computeRows returns the rows of one Subscription in a batch. The slice is valid
 // until the next call.
-func (w *batchWriter) computeRows(s *subscriptionState, b batch, usage func(time.Time) []charge.Usage) ([]charge.Row, error) {
-	all := w.rows[:0]
-	var rowErr error
+func (w *batchWriter) computeRows(
+	s *subscriptionState, b batch, usage func(time.Time) ([]charge.Usage, objects.CustomUsage, error),
+) (rows []charge.Row, err error) {
+	w.rows, w.totals.unbilled.pending = w.rows[:0], w.totals.unbilled.pending[:0]
 	windows := b.windows(s)
 	windows.Each(func(window time.Time) bool {
-		measured := usage(window)
-		w.countUnrated(s, b, window, measured)
-		rows, err := b.rows(s, window, measured)
-		all, rowErr = append(all, rows...), err
+		measured, custom, readErr := usage(window)
+		if err = readErr; err != nil {
+			return false
+		}
+		measured = append(measured, custom.Charged...)
+		w.countUnbilled(s, b, window, measured, custom.Uncharged)
+		rows, err = b.rows(s, window, measured)
+		w.rows = append(w.rows, rows...)
 		return err == nil
 	})
-	w.rows = all
-	if rowErr != nil {
-		return nil, rowErr
+	if err == nil {
+		err = s.calculator.CheckPlausible(w.rows, windows.Count(), w.maxAmount)
 	}
-	return all, s.calculator.CheckPlausible(all, windows.Count(), w.maxAmount)
+	if err != nil {
+		return nil, err
+	}
+	w.totals.unbilled.accept()
+	return w.rows, nil
 }
 
 // chargedWindows yields, for each Subscription that the batch charged, its first

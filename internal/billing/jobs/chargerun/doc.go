@@ -19,6 +19,9 @@
 // of a batch grows with the number of Subscriptions. A Subscription that cannot
 // be charged is skipped and keeps its finalizer; the others are unaffected.
 //
+// An hour of a Subscription becomes final when the allocations and each custom meter that
+// it pays for have settled that hour.
+//
 // An object restored under a new uid is charged under its original record. A
 // Subscription that disappeared before its release is charged from its record.
 //

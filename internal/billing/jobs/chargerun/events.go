@@ -2,6 +2,8 @@ package chargerun
 
 import (
 	"context"
+	"fmt"
+	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -45,9 +47,18 @@ func chargeParked(cause error) execution.Event {
 	return execution.Warning(v1alpha1.ReasonImplausibleCharge, cause.Error())
 }
 
-// usageWithoutRate returns the event for usage that cannot be billed.
-func usageWithoutRate(u unratedUsage) execution.Event {
-	return execution.Warning("UsageWithoutRate", u.String())
+// reportLateEdits warns that the run, not the controller, recorded an edit of spec.quantities.
+func (r eventReporter) reportLateEdits(ctx context.Context, subs []*subscriptionState, at time.Time) {
+	const reason = "QuantitiesRecordedLate"
+	if len(subs) == 0 {
+		return
+	}
+	effect := "; it applies from " + at.Format(time.RFC3339) + ", and earlier time is charged by the previous quantities"
+	for _, s := range subs[:min(len(subs), maxReported)] {
+		r.emit(ctx, s, execution.Warning(reason, "the controller had not recorded an edit of spec.quantities"+effect))
+	}
+	r.reportOnCostJob(ctx, execution.Warning(reason, fmt.Sprintf(
+		"the controller had not recorded an edit of spec.quantities in %d Subscriptions, such as %s%s", len(subs), subs[0].key, effect)))
 }
 
 // idleNotCollected returns the event for idle cost that s would share, but that is not stored.

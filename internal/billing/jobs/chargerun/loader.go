@@ -9,6 +9,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/rates"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -23,6 +24,7 @@ type loader struct {
 	scope       scope
 	limits      collection.Limits
 	gracePeriod time.Duration // See Settings.VanishedGracePeriod.
+	rates       rates.Resolver
 	events      execution.EventWriter
 	log         logr.Logger
 }
@@ -38,18 +40,26 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 	if p.pinned.FinalBefore, err = l.allocationBoundary(ctx, runHour, snap); err != nil {
 		return p, err
 	}
-	if p.priceBooks, err = postgres.RecordedPriceBooks(ctx, l.db.pool, l.db.clusterID); err != nil {
-		return p, err
-	}
 	if p.uncounted, err = l.uncountedHours(ctx, p.pinned.FinalBefore); err != nil {
 		return p, err
 	}
-	resolver := termsResolver{db: l.db, api: l.api, log: l.log}
+	resolver := termsResolver{db: l.db, api: l.api, reporter: l.reporter(snap), log: l.log}
 	if err := resolver.resolve(ctx, snap); err != nil {
 		return p, err
 	}
 	l.checkIdleCollection(ctx, snap)
-	return p, l.planWindows(ctx, p)
+	if err := l.planWindows(ctx, p); err != nil {
+		return p, err
+	}
+	if err := l.planCustomMeters(ctx, &p, snap); err != nil {
+		return p, err
+	}
+	for _, s := range p.subs {
+		s.releasable = s.chargeable() && s.awaitingRelease && s.releaseBlocker(p.pinned) == charge.Blocker{}
+	}
+	// Read after the boundaries, so that the rates of every final hour are included.
+	p.priceBooks, err = postgres.RecordedPriceBooks(ctx, l.db.pool, l.db.clusterID)
+	return p, err
 }
 
 // checkIdleCollection warns if an active Subscription shares idle cost that no CostJob

@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // maxCatchUpYears limits how far back a run charges. No controller can have set
@@ -24,6 +25,9 @@ type plan struct {
 	feeCurrency string                  // Empty if no PriceBook is active.
 	uncounted   postgres.Hours          // The hours for which to sum the usage that no Subscription selects.
 	costJob     *corev1.ObjectReference // Nil for a manual run.
+
+	measured     []meter.Name // The Prometheus meters, whether or not any Subscription uses them.
+	measuredFrom time.Time    // The first hour in which to look for series that no Subscription selects.
 }
 
 // planWindows sets the hours left to charge on each Subscription, which are those after
@@ -50,7 +54,6 @@ func (l loader) planWindows(ctx context.Context, p plan) error {
 		if s.superseded() {
 			s.windows = s.windows.Before(*s.missing.SuccessorActivatedAt)
 		}
-		s.releasable = s.awaitingRelease && s.releaseBlocker(p.pinned) == charge.Blocker{}
 		if s.windows.Count() > 0 && s.windows.First.Before(limit) {
 			s.fail(fmt.Errorf("cannot charge from hour %s: it is more than %d years ago", s.windows.First.Format(time.RFC3339), maxCatchUpYears))
 			continue

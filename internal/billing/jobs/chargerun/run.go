@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/rates"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
@@ -114,6 +115,7 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 
 	api := apiReader{client: kube, timeout: timeout, scope: r.scope, costJob: s.CostJob}
 	l := loader{db: db, api: api, scope: r.scope, limits: s.Limits, gracePeriod: s.VanishedGracePeriod, events: events, log: log}
+	l.rates = rates.Resolver{ClusterID: s.ClusterID, Namespace: s.CostJob.Namespace, ActiveFirst: s.ActiveBookFirst, Log: log}
 	p, err := l.load(ctx, runHour)
 	res := result{pinned: p.pinned, subs: p.subs}
 	if err != nil {

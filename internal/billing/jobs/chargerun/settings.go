@@ -36,6 +36,9 @@ type Settings struct {
 	// Limits must match the allocation collector's; they determine which hours of usage are final.
 	Limits collection.Limits
 
+	// ActiveBookFirst selects the PriceBook of declared meters; see rates.Resolver.
+	ActiveBookFirst bool
+
 	// MaxAmount is the largest plausible amount of one row. Larger charges are withheld (parked).
 	MaxAmount money.Micros
 
@@ -63,6 +66,7 @@ func FromEnvironment(getenv func(string) string) (Settings, error) {
 		Schedule:                   v.Schedule(job),
 		Aggregation:                v.Aggregation(),
 		Limits:                     v.Limits(),
+		ActiveBookFirst:            v.Choice("PRICEBOOK_RESOLUTION", "namespace", "active") == "active",
 		MaxAmount:                  money.Micros(v.Int("MAX_CHARGE_MICROS", "micros", 1, int64(charge.DefaultMaxAmount))),
 		VanishedGracePeriod:        v.Duration("VANISHED_GRACE_PERIOD", DefaultVanishedGracePeriod),
 		DatabaseInitTimeout:        v.DatabaseInitTimeout(),

@@ -3,6 +3,7 @@ package chargerun
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"io"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -31,6 +32,16 @@ func digestSources(specSources []v1alpha1.UsageSource) sourcesDigest {
 		}
 	}
 	return sourcesDigest(hash.Sum(nil))
+}
+
+// A quantitiesDigest is a hash of spec.quantities; zero means none.
+type quantitiesDigest [sha256.Size]byte
+
+func digestQuantities(quantities []v1alpha1.Quantity) quantitiesDigest {
+	if len(quantities) == 0 {
+		return quantitiesDigest{}
+	}
+	return sha256.Sum256(fmt.Appendf(nil, "%q", quantities))
 }
 
 // nonEmpty reports whether there is any source.

@@ -32,6 +32,7 @@ type subscriptionState struct {
 	period           tick.ActivePeriod // The period to bill.
 	statusPeriod     tick.ActivePeriod // The period in the status, which may differ after a restore.
 	sources          sourcesDigest
+	quantities       quantitiesDigest
 	awaitingRelease  bool // Deleted, and still has our finalizer.
 	finalizerRemoved bool // Deleted, and has only other finalizers.
 	observed         observedStatus
@@ -45,6 +46,7 @@ type subscriptionState struct {
 	offeringUID       string             // The Offering whose terms apply.
 	offeringVersionID int64
 	versionID         int64
+	declares          bool           // It has or had quantities.
 	windows           charge.Windows // The hours left to charge.
 	releasable        bool           // This run releases it, unless it fails or changes.
 
@@ -79,6 +81,7 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 		period:           periodFromStatus(s),
 		statusPeriod:     periodFromStatus(s),
 		sources:          digestSources(s.Spec.UsageSources),
+		quantities:       digestQuantities(s.Spec.Quantities),
 		awaitingRelease:  s.DeletionTimestamp != nil && slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		finalizerRemoved: s.DeletionTimestamp != nil && !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		observed:         observed,
@@ -168,10 +171,11 @@ func newVersion(s *v1alpha1.Subscription, spec []byte, charged *subscriptionStat
 	return v
 }
 
-// matchesObject reports whether the live object has the active period and usage
-// sources that the run loaded.
+// matchesObject reports whether the live object has the active period, usage
+// sources and quantities that the run loaded.
 func (s *subscriptionState) matchesObject(live *v1alpha1.Subscription) bool {
-	return equalPeriods(periodFromStatus(live), s.statusPeriod) && digestSources(live.Spec.UsageSources) == s.sources
+	return equalPeriods(periodFromStatus(live), s.statusPeriod) && digestSources(live.Spec.UsageSources) == s.sources &&
+		digestQuantities(live.Spec.Quantities) == s.quantities
 }
 
 // matchesRecord reports whether a mirror row has the active period and usage
@@ -189,6 +193,15 @@ func (s *subscriptionState) matchesRecord(row postgres.RecordedSubscription) boo
 		return false
 	}
 	return equalPeriods(period, s.period) && digestSources(specSources) == s.sources
+}
+
+// hasUnrecordedEdit reports whether the object's quantities differ from the recorded ones.
+func (s *subscriptionState) hasUnrecordedEdit(row postgres.RecordedSubscription) bool {
+	var recorded []v1alpha1.Quantity
+	if row.Quantities != nil && json.Unmarshal(row.Quantities, &recorded) != nil {
+		return true
+	}
+	return s.missing == nil && digestQuantities(recorded) != s.quantities
 }
 
 // preferRecordedTimes replaces the times from the status with those in the mirror

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/big"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -81,24 +82,31 @@ func (p publisher) loadSums(ctx context.Context, subs []*subscriptionState) erro
 	return nil
 }
 
-// addSummary records the totals of one charge source.
+// addSummary adds the totals of one charge source to those of its meter.
 func (s *subscriptionState) addSummary(row postgres.Summary) {
 	if s.sums == nil {
 		s.sums = &sums{}
 	}
-	if !meter.Known(row.Source) {
+	if !meter.Known(row.Source) && !row.Source.Custom() {
 		s.sums.err = fmt.Errorf("cannot sum charges: unknown source %q", row.Source)
 		return
 	}
-	var amounts [3]money.Micros
+	i := slices.IndexFunc(s.sums.totals, func(t charge.Total) bool { return t.Source == row.Source.Meter() })
+	if i < 0 {
+		i, s.sums.totals = len(s.sums.totals), append(s.sums.totals, charge.Total{Source: row.Source.Meter()})
+	}
+	total := &s.sums.totals[i]
+	amounts := [...]*money.Micros{&total.Hour, &total.Day, &total.Month}
 	for g, sum := range []*big.Int{row.Hour, row.Day, row.Month} {
 		amount, err := money.FromInt(sum)
+		if err == nil {
+			amount, err = money.Sum(amount, *amounts[g])
+		}
 		if err != nil {
 			s.sums.err = fmt.Errorf("cannot compute the %s total for %s: %w", charge.Granularities()[g], row.Source, err)
 			return
 		}
-		amounts[g] = amount
+		*amounts[g] = amount
 	}
-	s.sums.totals = append(s.sums.totals, charge.Total{Source: row.Source, Hour: amounts[0], Day: amounts[1], Month: amounts[2]})
 	s.sums.currency = s.sums.currency.with(row.FirstCurrency, row.LastCurrency, row.SomeWithoutCurrency)
 }

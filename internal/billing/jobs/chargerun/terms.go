@@ -39,9 +39,10 @@ func newOffering(uid string, spec v1alpha1.OfferingSpec) *offering {
 // A termsResolver determines the terms of each Subscription and the mirror
 // versions that its charges reference.
 type termsResolver struct {
-	db  database
-	api apiReader
-	log logr.Logger
+	db       database
+	api      apiReader
+	reporter eventReporter
+	log      logr.Logger
 }
 
 // resolve sets the calculator and the mirror versions of each
@@ -84,6 +85,7 @@ type latestVersion struct {
 	active      bool   // The row has an activation time.
 	upToDate    bool   // The row has the period and usage sources that the run bills.
 	released    bool
+	edited      bool // The object has other quantities.
 
 	// missingTime describes a recorded time that the status lacks because the object
 	// was restored from a backup.
@@ -105,8 +107,9 @@ func (r termsResolver) loadVersions(ctx context.Context, subs []*subscriptionSta
 			}
 			recorded[s.uid] = latestVersion{
 				versionID: newest.ID, offeringUID: newest.OfferingUID, active: newest.ActivatedAt != nil, upToDate: s.matchesRecord(newest),
-				released: newest.Released, missingTime: s.describeMissingTime(newest),
+				released: newest.Released, missingTime: s.describeMissingTime(newest), edited: s.hasUnrecordedEdit(newest),
 			}
+			s.declares = newest.Quantities != nil
 		}
 	})
 	return recorded, err
@@ -133,7 +136,8 @@ func (r termsResolver) ensureVersions(ctx context.Context, activated []*subscrip
 	outdated := map[string]*subscriptionState{}
 	for _, s := range activated {
 		newest := recorded[s.uid]
-		if s.versionID = newest.versionID; !newest.upToDate {
+		s.declares = s.declares || s.quantities != quantitiesDigest{}
+		if s.versionID = newest.versionID; !newest.upToDate || newest.edited {
 			outdated[s.uid] = s
 		}
 	}
@@ -144,11 +148,16 @@ func (r termsResolver) ensureVersions(ctx context.Context, activated []*subscrip
 	if err := r.storeVersions(ctx, outdated, recorded); err != nil {
 		return err
 	}
+	var late []*subscriptionState
 	for _, s := range outdated {
-		if s.versionID == 0 {
-			s.changedDuringLoad = true // Deleted since the first list.
+		switch before := recorded[s.uid]; {
+		case s.versionID == 0, before.edited && s.versionID == before.versionID:
+			s.changedDuringLoad = true // Deleted or edited since the first list.
+		case before.edited:
+			late = append(late, s)
 		}
 	}
+	r.reporter.reportLateEdits(ctx, late, r.db.now)
 	return nil
 }
 

@@ -34,7 +34,7 @@ func (w *batchWriter) checkSources(ctx context.Context, log logr.Logger) {
 		return
 	}
 	end := w.plan.pinned.Hour.Add(hour.Length)
-	found, err := postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours)
+	found, err := postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours, w.plan.measured...)
 	if err != nil {
 		log.Error(err, "cannot check for unmatched usage sources")
 		return
@@ -78,7 +78,7 @@ func (w *batchWriter) dropEarlierMatches(ctx context.Context, found []postgres.U
 	if err := postgres.ExtendSourceWindows(ctx, w.readConn, indexes, firstHours); err != nil {
 		return nil, err
 	}
-	return postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours)
+	return postgres.CheckSources(ctx, w.readConn, w.db.allocationScope(), end, unmatchedAfterHours, w.plan.measured...)
 }
 
 func (s *subscriptionState) warnedUnmatched(message string) bool {

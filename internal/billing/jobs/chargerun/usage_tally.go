@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -54,13 +55,15 @@ func (w *batchWriter) countUsage(total postgres.Usage) {
 
 // recountUsage replaces the totals of hours that an earlier run counted without a Subscription
 // that the batch has now charged, such as a restored one. Its usage would otherwise count
-// both as billed and as unbilled when idle cost is divided.
+// both as billed and as unbilled when idle cost is divided. Only finalized hours count: the
+// others, which may wait for a custom meter, would be recounted as unbilled.
 func (w *batchWriter) recountUsage(ctx context.Context, tx pgx.Tx, b batch) error {
-	end := slices.MinFunc([]time.Time{w.plan.uncounted.First, b.hours.End}, time.Time.Compare)
-	late := bill.Period{From: end, To: end}
+	end := earlier(w.plan.uncounted.First, b.hours.End)
+	late := bill.Period{From: end}
 	for _, s := range w.metered {
-		if windows := b.windows(s); s.chargeable() && windows.Count() > 0 && windows.First.Before(late.From) {
-			late.From = windows.First
+		windows := b.windows(s)
+		if through, final := s.calculator.FinalThrough(w.plan.pinned, windows); final && s.chargeable() && windows.First.Before(end) {
+			late.From, late.To = earlier(late.From, windows.First), later(late.To, earlier(end, through.Add(hour.Length)))
 		}
 	}
 	if !late.From.Before(late.To) {

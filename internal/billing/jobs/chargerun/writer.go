@@ -30,9 +30,7 @@ func (w writer) write(ctx context.Context, p plan) ([]*subscriptionState, rowCou
 		return nil, rowCounts{}, err
 	}
 	totals.tally.logTotals(w.log)
-	if len(totals.unrated.hours) > 0 {
-		w.reporter.reportOnCostJob(ctx, usageWithoutRate(totals.unrated))
-	}
+	totals.unbilled.report(ctx, w.reporter)
 	closedOut := w.closeOut(ctx, p, &totals.counts)
 	return closedOut, totals.counts, nil
 }
@@ -56,6 +54,9 @@ func (w writer) writeBatches(ctx context.Context, p plan) (batchTotals, error) {
 	}
 	if w.scope.kind != scopeOne {
 		bw.checkSources(ctx, w.log)
+	}
+	if w.scope.kind == scopeAll {
+		bw.reportUnselected(ctx, w.reporter)
 	}
 	return bw.totals, nil
 }

@@ -24,7 +24,7 @@ const minDays = 31
 // Settings hold the retention periods in days. Zero keeps data indefinitely.
 type Settings struct {
 	ClusterID      string
-	AllocationDays int // ALLOCATION_RETENTION_DAYS.
+	AllocationDays int // ALLOCATION_RETENTION_DAYS. It also applies to the usage of custom meters.
 	ChargeDays     int // CHARGE_RETENTION_DAYS.
 }
 
@@ -57,6 +57,7 @@ func Run(ctx context.Context, s Settings, allCharged bool, c clock.PassiveClock,
 		days  int
 	}{
 		{postgres.AllocationMonths, s.AllocationDays},
+		{postgres.CustomUsageMonths, s.AllocationDays},
 		{postgres.ChargeMonths, s.ChargeDays},
 	} {
 		if policy.days == 0 {

@@ -10,6 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -76,5 +79,29 @@ func TestRun(t *testing.T) {
 		if diff := cmp.Diff(step.want, months()); diff != "" {
 			t.Errorf("%s\ntables with partitions: -want, +got:\n%s", step.reason, diff)
 		}
+	}
+}
+
+// TestCustomUsage checks that a month is kept while the ledger has an unsettled hour in it.
+func TestCustomUsage(t *testing.T) {
+	db := billingtest.New(t)
+	data := billingtest.MeterData{T: t, Pool: db.Pool, Cluster: billingtest.Cluster}
+	data.Meter("gpu", meter.Gauge, billingtest.At("2020-01"))
+	series := billingtest.GaugeSeries{Namespace: "app", Minutes: "1*60"}
+	data.Hour("gpu", billingtest.At("2020-01-31T23"), collection.Final, 0, series)
+	data.Hour("gpu", billingtest.At("2020-02"), collection.Failed, 0, series)
+	data.Hour("gpu", billingtest.At("2020-03"), collection.Final, 0, series)
+
+	for _, want := range []string{"2020-02", ""} {
+		now := clocktesting.NewFakePassiveClock(billingtest.At("2020-06"))
+		if err := Run(t.Context(), Settings{ClusterID: billingtest.Cluster, AllocationDays: 31}, true, now, testr.New(t), db.Pool); err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		err := db.Pool.QueryRow(t.Context(), "SELECT coalesce(string_agg(to_char(hour AT TIME ZONE 'UTC', 'YYYY-MM'), ' '), '') FROM custom_usage").Scan(&got)
+		if err != nil || got != want {
+			t.Errorf("months with usage = %q, %v, want %q", got, err, want)
+		}
+		db.Exec("UPDATE custom_meter_hours SET doubt = 'missed' WHERE state = 'failed' AND doubt IS NULL")
 	}
 }

@@ -73,6 +73,7 @@ type snapshot struct {
 	claims   charge.Claims // For the last hour that a charge run counted.
 
 	missingIdle int64
+	meters      meterSnapshot
 }
 
 // NewWatcher returns a Watcher for the rows of one cluster. It uses only the
@@ -156,6 +157,9 @@ func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 	if f.missing, err = postgres.CountMissing(ctx, pool, w.scope.ClusterID); err != nil {
 		return snapshot{}, err
 	}
+	if f.meters, err = w.readMeters(ctx, pool, now); err != nil {
+		return snapshot{}, err
+	}
 	f.claims, err = postgres.UsageClaims(ctx, pool, w.scope, time.Time{})
 	return f, err
 }
@@ -176,6 +180,7 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 	out <- unrated
 	out <- missingSubscriptions
 	out <- settledMissing
+	describeMeters(out)
 }
 
 // Collect implements prometheus.Collector.
@@ -194,6 +199,7 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	}
 	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.latest.totals.LateChanges))
 	w.latest.collectDoubts(out)
+	w.latest.meters.collect(out)
 	collectMissing(out, w.latest.missing)
 	for m, c := range w.latest.claims {
 		if c.Measured.Sign() > 0 { // The ratio is undefined without usage.

@@ -2,8 +2,8 @@
 // must write, the cost summary in the status, and when the finalizer of a deleted
 // Subscription can be removed.
 //
-// A charge row covers one Subscription, one hour and one source: the fee or a
-// usage meter. The fee depends only on the terms and the active period (see
+// A charge row covers one Subscription, one hour and one source: the fee, a usage
+// meter or a class of a custom one. The fee depends only on the terms and the active period (see
 // package tick). For usage, the collector sums allocations (OpenCost's usage
 // records) exactly per Subscription, hour and PriceBook, and this package applies
 // that PriceBook's rates and the Offering's margins.

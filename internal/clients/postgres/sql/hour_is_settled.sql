@@ -1,0 +1,1 @@
+(l.state IN ('final', 'empty') OR l.doubt IS NOT DISTINCT FROM 'missed')
