@@ -186,7 +186,14 @@ test('custom meters have their titles, classes and colors', async (t) => {
   await follow(page, 'tbody a');
   assert.equal(await page.getByLabel('Meter', { exact: false }).first().inputValue(), 'storage/ssd');
   assert.equal(total(await read(page)), '30.001176 EUR');
+
+  await show(page, 'view=explain&period=2027-01&subscription=acme/web&meter=storage');
+  assert.deepEqual((await read(page)).at(-1), ['TOTAL', '12.000000 EUR', '30.001176 EUR', '42.001176 EUR']);
   assert.equal(await page.locator('main img, main b').count(), 0);
+
+  await show(page, 'view=explain&period=2027-01-01T05&subscription=acme/web&meter=storage/ssd');
+  const facts = Object.fromEntries(await read(page, '.facts div', 'dt, dd'));
+  assert.deepEqual([facts.Quantity, facts['Unit price']], ['3,100.123456… GiB-Hours', '0.000134408… EUR']);
 });
 
 test('the keyboard operates the tree, and the URL keeps its state', async (t) => {
