@@ -124,6 +124,9 @@ type MonthQuery struct {
 
 	AssumedCurrency string // For fees without a currency, unless the month's close named one.
 
+	// AsCharged leaves out provisional charges, corrections, re-ratings and booked idle shares.
+	AsCharged bool
+
 	// Verified, if set, is the close to reproduce; see [Contracts.AsOf].
 	Verified *bill.Period
 }
@@ -143,6 +146,9 @@ func (c *Contracts) Month(ctx context.Context, q MonthQuery) (*settlement.Contra
 		c.accountOf(m, l.UID)
 	}
 	layers, err := c.layers(ctx, month, q.Verified != nil)
+	if q.AsCharged {
+		layers = nil
+	}
 	month.Terms = c.termsUnder(layers)
 	if err == nil && q.Verified == nil {
 		month.Balances, err = c.balances(ctx)
@@ -164,7 +170,9 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 	}
 	assumed := cmp.Or(c.closes.covering(q.Period).AssumedCurrency, q.AssumedCurrency)
 	for i := range q.Charges {
-		month.Base = append(month.Base, q.Charges[i].Line(assumed))
+		if q.Charges[i].Final || !q.AsCharged {
+			month.Base = append(month.Base, q.Charges[i].Line(assumed))
+		}
 	}
 	args := pgx.NamedArgs{"from": q.Period.From, "before": nil, "uids": q.UIDs}
 	if q.Verified != nil {
@@ -173,7 +181,7 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 	return postgres.Each(ctx, s.Tx, s.Query("the adjustments", sqlFile("month_adjustments"), args), func(l *settlement.Line) error {
 		if l.Kind.Contractual() {
 			month.Booked = append(month.Booked, *l)
-		} else {
+		} else if !q.AsCharged {
 			month.Base = append(month.Base, *l)
 		}
 		return nil

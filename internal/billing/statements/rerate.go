@@ -58,7 +58,7 @@ func (q RerateRequest) Validate() error {
 // minus the charges and what earlier Rerate calls added. For example, repricing a charge
 // of 10 to 8 and then to 9 stores -2 and then +1. It changes only the selected meters and
 // hours for which the prices have a value. For a closed month it also books the change of
-// the idle shares. Its errors are those of Adjust and whatif.Correct.
+// the idle shares and of what contracts add. Its errors are those of Adjust and whatif.Correct.
 func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
@@ -73,7 +73,7 @@ func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingR
 	}
 	r.Meters = slices.Compact(slices.Sorted(slices.Values(q.Meters)))
 	result, err := q.book(ctx, store, r)
-	result.IdleChange = r.idleChange
+	result.IdleChange, result.ContractChange = r.idleChange, r.contractChange
 	return result, err
 }
 
@@ -83,7 +83,8 @@ type rerating struct {
 
 	pricesJSON string
 	namespaces []string // Never nil, which would be stored as NULL.
-	idleChange bill.Sums
+
+	idleChange, contractChange bill.Sums
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
@@ -124,11 +125,8 @@ func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []s
 	if err != nil {
 		return nil, err
 	}
-	if lines, err = r.addIdle(ctx, snap, lines, corrected.Idle); err != nil {
+	if rows, err = r.settle(ctx, snap, lines, corrected); err != nil {
 		return nil, err
-	}
-	for _, l := range lines {
-		rows = append(rows, adjustmentOf(l))
 	}
 	if err := r.check(rows); err != nil || len(rows) == 0 || r.DryRun {
 		return rows, err
@@ -139,21 +137,77 @@ func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []s
 	}, r.Now)
 }
 
-// addIdle adds the change of the idle shares to the lines of a closed month. Those of an open
-// month are not booked yet, so the close will take the re-rating into account.
-func (r *rerating) addIdle(ctx context.Context, snap *report.Snapshot, lines, shares []settlement.Line) ([]settlement.Line, error) {
+// settle returns the rows for the lines and, for a closed month, for the change of its idle
+// shares and contracts. Those of an open month are not booked yet, so the close will take the
+// re-rating into account.
+func (r *rerating) settle(ctx context.Context, snap *report.Snapshot, lines []settlement.Line, corrected whatif.Corrected) (rows []statement.Adjustment, err error) {
 	history, err := readClosings(ctx, snap)
+	if err != nil {
+		return nil, err
+	}
+	contracts, err := r.Prices.Contracts(ctx, snap.Cluster())
+	if err != nil {
+		return nil, err
+	}
+	terms, err := r.contractDifference(ctx, snap, contracts, history, slices.Concat(lines, corrected.Idle), corrected)
 	switch {
-	case err != nil || history.closed(r.Month):
-		return append(lines, shares...), err
-	case len(lines) == 0 && len(shares) > 0:
+	case history.closed(r.Month):
+		lines = slices.Concat(lines, corrected.Idle, terms)
+	case len(lines) == 0 && len(corrected.Idle) > 0:
 		r.warn(fmt.Sprintf("these prices change only idle shares, which are not booked yet; run this again when %s is closed", r.Month))
+	case len(lines) == 0 && len(terms) > 0:
+		r.warn(fmt.Sprintf("these prices change only monthly terms, which are not booked yet; run this again when %s is closed", r.Month))
+	default:
+		for _, l := range corrected.Idle {
+			err = errors.Join(err, r.idleChange.Add(l.Currency, bill.Micros(l.Amount)))
+		}
+		for _, l := range terms {
+			err = errors.Join(err, r.contractChange.Add(l.Currency, bill.Micros(l.Amount)))
+		}
+	}
+	for _, l := range lines {
+		rows = append(rows, contractAdjustment(contracts, l))
+	}
+	return rows, err
+}
+
+// contractDifference returns what the new lines and terms add to the month's contracts.
+func (r *rerating) contractDifference(
+	ctx context.Context, snap *report.Snapshot, contracts *report.Contracts, history closings, lines []settlement.Line, corrected whatif.Corrected,
+) (difference []settlement.Line, err error) {
+	if contracts == nil {
 		return nil, nil
 	}
-	for _, l := range shares {
-		err = errors.Join(err, r.idleChange.Add(l.Currency, bill.Micros(l.Amount)))
+	q := report.MonthQuery{Period: r.Month}
+	if history.closed(r.Month) {
+		if q.Through, err = snap.Cutoffs(ctx, history.last()); err != nil {
+			return nil, err
+		}
 	}
-	return lines, err
+	month, err := contracts.Month(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	before, beforeErr := settlement.Settle(nil, settlement.Month{Contract: month})
+	after, err := settlement.Settle(nil, settlement.Month{Contract: contracts.Propose(month, corrected.Layer, lines)})
+	if err = cmp.Or(beforeErr, err); err != nil {
+		return nil, err
+	}
+	if difference, err = settlement.Difference(after.Lines, before.Lines); err != nil || !history.closed(r.Month) {
+		return difference, err
+	}
+	// Other changes may await the next close. A draw must fit the credit all the same.
+	for i := range difference {
+		if l := &difference[i]; l.Kind == statement.Prepaid && l.Amount < 0 {
+			due := slices.IndexFunc(after.Lines, func(d settlement.Line) bool { return d.Kind == statement.Prepaid && d.Credit() == l.Credit() })
+			if due < 0 {
+				l.Amount = 0
+				continue
+			}
+			l.Amount = min(0, max(l.Amount, after.Lines[due].Amount))
+		}
+	}
+	return slices.DeleteFunc(difference, func(l settlement.Line) bool { return l.Amount == 0 }), nil
 }
 
 // warnIfIncomplete warns if more of the selected hours will become final at the old prices.

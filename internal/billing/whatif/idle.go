@@ -130,20 +130,18 @@ func (r *repricer) settle(month settlement.Month) (lines [sides][]settlement.Lin
 }
 
 // addIdleShares adds the month's shares at the original and at the proposed prices.
-func (r *repricer) addIdleShares(ctx context.Context, period bill.Period) (warnings []string, err error) {
+func (r *repricer) addIdleShares(ctx context.Context, period bill.Period) (lines [sides][]settlement.Line, warnings []string, err error) {
 	month, err := r.settler.Charged(ctx, period)
 	if err != nil {
-		return nil, err
+		return lines, nil, err
 	}
-	lines, warnings, err := r.settle(month)
+	lines, warnings, err = r.settle(month)
 	for at, to := range [sides]*bill.Grouping{r.before, r.after} {
 		for _, l := range lines[at] {
-			err = cmp.Or(err, to.Add(bill.Entry{
-				Version: r.versions[l.VersionID].properties, Meter: string(l.Meter), Time: period.From, Currency: l.Currency, Amount: bill.Micros(l.Amount),
-			}))
+			err = cmp.Or(err, to.Add(l.Entry(r.properties[l.VersionID])))
 		}
 	}
-	return warnings, err
+	return lines, warnings, err
 }
 
 // idleDifference returns what the proposal adds to the month's idle shares as they stand.

@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
@@ -41,14 +42,11 @@ type Correction struct {
 type Corrected struct {
 	// Covered holds the meters and hours that the Correction sets, by Subscription uid.
 	Covered map[string]rerating.Coverage
+	Layer   *rerating.Layer
 
 	// Differences are those between the covered meters' amounts and their charges, for the
 	// whole month. The earlier re-ratings have booked a part of them.
 	Differences []settlement.Line
-
-	// QuantityChanges are the same for the quantities, and as cumulative. They omit those
-	// that stay as charged.
-	QuantityChanges []QuantityChange
 
 	// Idle is what the Correction adds to the idle shares of the selected Subscriptions,
 	// and Quantities what later settlements need to know of it.
@@ -98,7 +96,7 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 		return Corrected{}, err
 	}
 	r.coverClasses(earlier)
-	result := Corrected{Covered: layer.Covered, Quantities: r.quantities, QuantityChanges: r.totals.quantityChanges()}
+	result := Corrected{Covered: layer.Covered, Quantities: r.quantities, Layer: layer}
 	if result.Differences, err = r.differences(c.Month); err != nil {
 		return Corrected{}, err
 	}
@@ -189,8 +187,9 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 				return r.proposal.Sets(source, o.name, o.terms, stack)
 			})
 		})
-		// A rate or shareIdle also applies to a meter that a later re-rating adds.
-		if len(s.sources) > 0 || r.proposal.Book != nil || r.proposal.Offerings[s.history[0].Version.properties.Offering].ShareIdle != nil {
+		// A rate, shareIdle or monthly also applies to a meter that a later re-rating adds.
+		name := s.history[0].Version.properties.Offering
+		if len(s.sources) > 0 || r.proposal.Book != nil || r.proposal.Offerings[name].ShareIdle != nil || hasMonthlyTerms(c.Prices.Offerings[name]) {
 			r.proposal.Covered[s.uid] = rerating.Coverage{End: end, Meters: s.sources}
 		}
 	}
@@ -238,6 +237,7 @@ func (r *repricer) differences(month bill.Period) ([]settlement.Line, error) {
 		for at, amount := range r.totals[k].amount {
 			lines[at] = append(lines[at], settlement.Line{
 				Kind: statement.Rerate, UID: k.version.subscription.uid, Period: month.String(), Meter: k.meter, Currency: k.currency, Amount: amount,
+				VersionID: k.version.id, Quantity: decimal.FromBig(&r.totals[k].quantity[at], -charge.QuantityDigits),
 			})
 		}
 	}

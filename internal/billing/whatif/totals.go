@@ -11,22 +11,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
-// A QuantityChange is a usage source of one Subscription version whose billed quantity the
-// prices change: they add or remove its meter or rate, or change its basis or currency.
-type QuantityChange struct {
-	UID       string
-	VersionID int64
-	Meter     meter.Name // With its class.
-	Currency  string
-
-	// Before is the sum of the final charges' quantities, and After what it would be at the
-	// prices. Both are scaled as by [charge.DecimalQuantity], hour by hour.
-	Before, After *big.Int
-}
-
-// Difference returns After - Before.
-func (c QuantityChange) Difference() *big.Int { return new(big.Int).Sub(c.After, c.Before) }
-
 // A lineKey identifies the charges of one version, source and currency.
 type lineKey struct {
 	version  *version
@@ -60,17 +44,6 @@ func (ts totals) keys() []lineKey {
 		return cmp.Or(cmp.Compare(a.version.subscription.uid, b.version.subscription.uid), cmp.Compare(a.meter, b.meter),
 			cmp.Compare(a.currency, b.currency), cmp.Compare(a.version.id, b.version.id))
 	})
-}
-
-func (ts totals) quantityChanges() (changes []QuantityChange) {
-	for _, k := range ts.keys() {
-		if q := &ts[k].quantity; q[original].Cmp(&q[proposed]) != 0 {
-			changes = append(changes, QuantityChange{
-				UID: k.version.subscription.uid, VersionID: k.version.id, Meter: k.meter, Currency: k.currency, Before: &q[original], After: &q[proposed],
-			})
-		}
-	}
-	return changes
 }
 
 // addStoredQuantity adds the quantity of a sum of usage charges to the original side and,

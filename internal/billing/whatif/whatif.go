@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
 // A Request selects the charges to reprice.
@@ -23,7 +24,7 @@ type Request struct {
 }
 
 // A Result compares the final charges (before) with their amounts at the proposed
-// prices (after). For a whole month, both include idle shares. It ignores other
+// prices (after). For a whole month, both include idle shares and contracts. It ignores other
 // adjustments and omits groups that are zero on both sides.
 type Result struct {
 	bill.Diff
@@ -55,18 +56,36 @@ func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error)
 	for _, sub := range r.subscriptions {
 		sub.sources = sources
 	}
-	var warnings []string
-	if r.settler != nil && !q.Period.IsMonth() {
-		r.settler, r.countsQuantities, warnings = nil, false, []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
-	}
-	if err := r.run(ctx, q.Period, []*rerating.Layer{proposal}); err != nil {
+	warnings, err := r.compare(ctx, q)
+	if err != nil {
 		return Result{}, err
-	}
-	if r.settler != nil {
-		if warnings, err = r.addIdleShares(ctx, q.Period); err != nil {
-			return Result{}, err
-		}
 	}
 	diff, err := bill.NewDiff(r.before, r.after)
 	return Result{Diff: diff, Warnings: slices.Concat(q.Prices.review(r.books, r.catalog), r.omissions(), r.keptWarning(), warnings)}, err
+}
+
+// compare sums the period at both prices, with all steps of the settlement if it is a month.
+func (r *repricer) compare(ctx context.Context, q Request) (warnings []string, err error) {
+	contracts, err := q.Prices.Contracts(ctx, r.snapshot)
+	if err == nil && slices.Contains(q.By, bill.ByAccount) {
+		err = r.nameAccounts(ctx, contracts, q.Period)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r.settler != nil && !q.Period.IsMonth() {
+		r.settler, r.countsQuantities, warnings = nil, false, []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
+	}
+	if contracts != nil && !q.Period.IsMonth() {
+		contracts, warnings = nil, append(warnings, "monthly terms and contracts are not included; only what-if for a whole month applies them")
+	}
+	err = r.run(ctx, q.Period, []*rerating.Layer{r.proposal})
+	var idle [sides][]settlement.Line
+	if err == nil && r.settler != nil {
+		idle, warnings, err = r.addIdleShares(ctx, q.Period)
+	}
+	if err == nil && contracts != nil {
+		err = r.addContracts(ctx, contracts, q.Period, idle)
+	}
+	return warnings, err
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -323,6 +323,8 @@ func TestRerateCustomMeters(t *testing.T) {
 }
 
 // Earlier releases stored no dated or custom rates, and the first no coverage.
+//
+//nolint:dupword // The SQL repeats values.
 func TestRerateOnStoredReratings(t *testing.T) {
 	db := auditedCluster(t)
 	const beta = "00000000-0000-4000-8000-000000000001"
@@ -342,24 +344,45 @@ func TestRerateOnStoredReratings(t *testing.T) {
 	wantTexts(t, auditOutput(t, db, 0, "rerate --id third --reason test --period 2027-01 -ocsv -f", file), "0.120000")
 }
 
-func TestReratedQuantities(t *testing.T) {
+// beta has 4 core-hours at 0.05, a discount of 10% and a credit of 0.05.
+func TestRerateSettlesContracts(t *testing.T) {
 	db := auditedCluster(t)
-	var file []byte
-	for _, path := range []string{auditBook(t, `customRates: [{meter: storage, price: "0"}]`), auditOffering(t, "cpu", "")} {
-		document, err := os.ReadFile(path)
+	db.Account(billingtest.Account{Name: "beta", Terms: `"discounts": [{"id": "deal", "percent": "10"}], "credits": [{"id": "start", "amount": "0.05", "currency": "EUR"}]`})
+	db.Exec(`INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, offering_uid, offering_namespace, offering_name,
+			uid, namespace, name, content_hash, spec, namespace_labels) OVERRIDING SYSTEM VALUE
+		SELECT cluster_id, 200, 1, '2027-01-25', activated_at, offering_uid, offering_namespace, offering_name, uid, namespace, name, '200', spec, $1
+		  FROM subscriptions WHERE id = 1`, billingtest.Tenant("beta"))
+	halved := auditBook(t, `rates: {cpuHour: "0.025"}`)
+	allowance := auditOffering(t, "cpu", `resourcePricing: [{name: cpuHour, monthly: {included: "3"}}]`)
+	wantTexts(t, auditOutput(t, db, 0, "what-if --period 2027-01 --by account -ocsv -f", halved), "beta,EUR,0.130000,0.040000")
+	wantTexts(t, auditOutput(t, db, 0, "what-if --period 2027-01 --by namespace -n beta -ocsv -f", allowance), "beta,EUR,0.200000,0.050000")
+	wantTexts(t, auditOutput(t, db, 0, "rerate --period 2027-01 --reason test --id open --dry-run -f", halved), "contracts change by 0.01 EUR")
+
+	closeMonth := func(month string) {
+		p := billingtest.Period(month)
+		_, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: p, Now: p.To, Allow: statements.Waivable})
 		noError(t, err)
-		file = append(append(file, "---\n"...), document...)
 	}
-	prices, err := whatif.ParsePrices(file)
+	wantBooked := func(id, want string) {
+		t.Helper()
+		got, err := postgres.One[string](t.Context(), db.Pool, postgres.NewQuery("",
+			"SELECT coalesce(string_agg(concat_ws(' ', kind, amount_micros, quantity::float), ', ' ORDER BY kind), '') FROM adjustments WHERE id = $1", id))
+		noError(t, err)
+		wantEqual(t, want, got)
+	}
+	closeMonth("2027-01")
+	const rerate = "rerate --period 2027-01 --reason test --id "
+	auditOutput(t, db, 0, rerate+"halved -n beta -f", halved)
+	wantBooked("halved", "discount 10000, rerate -100000")
+	auditOutput(t, db, 0, rerate+"allowance -f", allowance)
+	wantBooked("allowance", "discount 7500, prepaid 27500, terms -75000")
+	auditOutput(t, db, 0, rerate+"rated -f", auditBook(t, `customRates: [{meter: storage, class: hdd, price: "1"}]`))
+	wantBooked("rated", "rerate 7700000 7")
+	auditOutput(t, db, 0, "adjust --reason test --id undo --reverse allowance")
+	wantBooked("undo", "discount -7500, terms 75000")
+	closeMonth("2027-02")
+	wantBooked("contract:2027-02", "prepaid -27500")
+	verified, err := statements.Verify(t.Context(), db.Store, audit.Request{})
 	noError(t, err)
-	month := billingtest.Period("2027-01")
-	var got []string
-	noError(t, db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
-		corrected, err := whatif.Correct(t.Context(), s, whatif.Correction{ID: "a", Month: month, Hours: month, Prices: prices, Meters: []meter.Name{"storage", "cpuHour"}})
-		for _, c := range corrected.QuantityChanges {
-			got = append(got, fmt.Sprint(c.VersionID, " ", c.Meter, " ", c.Currency, " ", c.Before, " ", c.Difference()))
-		}
-		return err
-	}))
-	wantEqual(t, []string{"1 cpuHour EUR 4000000000000 -4000000000000", "100 storage/hdd EUR 0 3000000000000", "101 storage/hdd EUR 0 4000000000000"}, got)
+	wantEqual(t, "", strings.Join(verified.Differences, "\n"))
 }
