@@ -40,6 +40,7 @@ data:
     -- Reasons that require user action.
     local lasting = {
       CircularDependencyDetected = true,
+      EndDateReached = true,
       NoValidProviderOption = true,
       NotScheduled = true,
       OpenCostResourceNotFound = true,
@@ -61,6 +62,11 @@ data:
     end
     if is("ChargesParked", "True") then
       return answer("Degraded", conditions["ChargesParked"])
+    end
+    -- A sync must not wait for a start date.
+    if is("Ready", "False") and obj.spec ~= nil and obj.spec.startsAt ~= nil
+        and (ready.reason == "NotStarted" or ready.reason == "ParentSubscriptionNotReady") then
+      return answer("Healthy", ready)
     end
     if ready == nil then
       return answer("Progressing", nil, "not reconciled yet")

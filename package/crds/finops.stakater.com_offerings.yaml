@@ -400,6 +400,11 @@ spec:
                     description: SubscriptionFee is charged every period, regardless
                       of usage.
                     properties:
+                      billMinPeriods:
+                        description: |-
+                          BillMinPeriods charges a Subscription that ends early for the rest of minPeriods,
+                          each period when it is due. A partial first period counts as one.
+                        type: boolean
                       currency:
                         description: |-
                           Currency is the ISO 4217 code that the fee is charged in, for example EUR.
@@ -413,8 +418,8 @@ spec:
                       minPeriods:
                         description: |-
                           MinPeriods is the number of periods that must elapse after activation before a
-                          deleted Subscription's finalizer is removed. It only delays deletion: the time
-                          after deactivation is not charged.
+                          deleted Subscription's finalizer is removed. The time after deactivation is
+                          charged only with billMinPeriods.
                         format: int32
                         maximum: 2147483647
                         minimum: 1
@@ -434,6 +439,14 @@ spec:
                         format: int64
                         minimum: 1
                         type: integer
+                      proration:
+                        description: |-
+                          Proration Exact charges the first and the last period for the active time only, by
+                          the real length of that period. If omitted, a month counts as 30.4375 days and the
+                          last period is charged in full.
+                        enum:
+                        - Exact
+                        type: string
                       tickAlignment:
                         description: |-
                           TickAlignment determines when the fee is due: at intervals from the activation
@@ -456,6 +469,10 @@ spec:
                         : self.tickAlignment == ''HourBoundary'' ? self.period.matches(''^0*[1-9][0-9]{0,5}h?$'')
                         : self.tickAlignment == ''DayBoundary'' ? self.period.matches(''^0*[1-9][0-9]{0,4}d?$'')
                         : self.period.matches(''^0*[1-9][0-9]{0,2}(mo)?$'')'
+                    - message: 'billMinPeriods requires a minPeriods of at most 100000,
+                        as in {minPeriods: 12, billMinPeriods: true}'
+                      rule: '!has(self.billMinPeriods) || !self.billMinPeriods ||
+                        (has(self.minPeriods) && self.minPeriods <= 100000)'
                 type: object
             required:
             - pricing
@@ -631,6 +648,11 @@ spec:
                     description: SubscriptionFee is the fee from the spec, with an
                       explicit unit in its period.
                     properties:
+                      billMinPeriods:
+                        description: |-
+                          BillMinPeriods charges a Subscription that ends early for the rest of minPeriods,
+                          each period when it is due. A partial first period counts as one.
+                        type: boolean
                       currency:
                         description: |-
                           Currency is the ISO 4217 code that the fee is charged in, for example EUR.
@@ -644,8 +666,8 @@ spec:
                       minPeriods:
                         description: |-
                           MinPeriods is the number of periods that must elapse after activation before a
-                          deleted Subscription's finalizer is removed. It only delays deletion: the time
-                          after deactivation is not charged.
+                          deleted Subscription's finalizer is removed. The time after deactivation is
+                          charged only with billMinPeriods.
                         format: int32
                         maximum: 2147483647
                         minimum: 1
@@ -665,6 +687,14 @@ spec:
                         format: int64
                         minimum: 1
                         type: integer
+                      proration:
+                        description: |-
+                          Proration Exact charges the first and the last period for the active time only, by
+                          the real length of that period. If omitted, a month counts as 30.4375 days and the
+                          last period is charged in full.
+                        enum:
+                        - Exact
+                        type: string
                       tickAlignment:
                         description: |-
                           TickAlignment determines when the fee is due: at intervals from the activation
@@ -687,6 +717,10 @@ spec:
                         : self.tickAlignment == ''HourBoundary'' ? self.period.matches(''^0*[1-9][0-9]{0,5}h?$'')
                         : self.tickAlignment == ''DayBoundary'' ? self.period.matches(''^0*[1-9][0-9]{0,4}d?$'')
                         : self.period.matches(''^0*[1-9][0-9]{0,2}(mo)?$'')'
+                    - message: 'billMinPeriods requires a minPeriods of at most 100000,
+                        as in {minPeriods: 12, billMinPeriods: true}'
+                      rule: '!has(self.billMinPeriods) || !self.billMinPeriods ||
+                        (has(self.minPeriods) && self.minPeriods <= 100000)'
                 required:
                 - meters
                 - resolvedAt

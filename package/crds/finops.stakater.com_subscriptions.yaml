@@ -87,6 +87,16 @@ spec:
                 - amountMicros
                 - currency
                 type: object
+              endsAt:
+                description: |-
+                  EndsAt deactivates the Subscription permanently at exactly this time, with those that
+                  depend on it. It can be changed or removed until then, but not set to the past.
+                format: date-time
+                pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]{1,9})?(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$
+                type: string
+                x-kubernetes-validations:
+                - message: must be a time from 1970 to 9998, such as 2027-02-01T00:00:00Z
+                  rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
               lifecycle:
                 description: |-
                   Lifecycle configures automatic deactivation. If set, it replaces the Offering's
@@ -210,6 +220,16 @@ spec:
                 maxItems: 100
                 type: array
                 x-kubernetes-list-type: atomic
+              startsAt:
+                description: |-
+                  StartsAt is the earliest activation, such as 2027-02-01T00:00:00Z. A Subscription that
+                  waits only for this time is billed from exactly then, but never before its creation.
+                format: date-time
+                pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]{1,9})?(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$
+                type: string
+                x-kubernetes-validations:
+                - message: must be a time from 1970 to 9998, such as 2027-02-01T00:00:00Z
+                  rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
               usageSources:
                 description: |-
                   UsageSources select the workloads whose usage is charged. If empty, no usage is
@@ -257,6 +277,9 @@ spec:
             - message: parent is immutable; create a new Subscription instead
               rule: has(self.parent) == has(oldSelf.parent) && (!has(self.parent)
                 || self.parent == oldSelf.parent)
+            - message: 'endsAt must be after startsAt, as in {startsAt: 2027-02-01T00:00:00Z,
+                endsAt: 2027-03-01T00:00:00Z}'
+              rule: '!has(self.startsAt) || !has(self.endsAt) || self.endsAt > self.startsAt'
           status:
             description: Status reports the lifecycle state and current costs.
             properties:

@@ -1,4 +1,4 @@
-# Only creations and deletions can be rejected, so an outage of the controller
+# Only creations and deletions depend on a webhook, so an outage of the controller
 # never blocks updates, status writes or finalizer removal.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -41,7 +41,7 @@ webhooks:
         resources: [subscriptions]
         operations: [CREATE]
         scope: Namespaced
-  # Only returns warnings. It never rejects, and it fails open.
+  # Returns warnings, rejects only an endsAt in the past, and fails open.
   - name: warnings.finops.stakater.com
     admissionReviewVersions: [v1]
     clientConfig:

@@ -172,6 +172,13 @@ const (
 	// itself.
 	ReasonTargetIsSelfReference = "TargetIsSelfReference"
 
+	// ReasonNotStarted on Ready means that the Subscription waits only for spec.startsAt.
+	ReasonNotStarted = "NotStarted"
+
+	// ReasonEndDateReached on Active means that the Subscription was deactivated at
+	// spec.endsAt. On Ready, that time passed before it could activate.
+	ReasonEndDateReached = "EndDateReached"
+
 	// ReasonParentDeactivated on Active means that the Subscription was deactivated
 	// with its parent.
 	ReasonParentDeactivated = "ParentDeactivated"

@@ -74,9 +74,17 @@ const (
 	TickAlignmentMonthBoundary TickAlignment = "MonthBoundary"
 )
 
+// A Proration determines what a partial period costs.
+// +kubebuilder:validation:Enum=Exact
+type Proration string
+
+// ProrationExact prorates the first and the last period by their real length.
+const ProrationExact Proration = "Exact"
+
 // A SubscriptionFee is due at the end of every period. With a boundary alignment,
-// the first period is prorated. The last period is always charged in full.
+// the first period is prorated. By default the last period is charged in full.
 // +kubebuilder:validation:XValidation:rule="self.tickAlignment == 'ActivatedAt' ? self.period.matches('^0*[1-9][0-9]*[hms]$') : self.tickAlignment == 'HourBoundary' ? self.period.matches('^0*[1-9][0-9]{0,5}h?$') : self.tickAlignment == 'DayBoundary' ? self.period.matches('^0*[1-9][0-9]{0,4}d?$') : self.period.matches('^0*[1-9][0-9]{0,2}(mo)?$')",message="period must be a Go duration (e.g. '1h') for ActivatedAt alignment, or a plain integer for boundary alignments"
+// +kubebuilder:validation:XValidation:rule="!has(self.billMinPeriods) || !self.billMinPeriods || (has(self.minPeriods) && self.minPeriods <= 100000)",message="billMinPeriods requires a minPeriods of at most 100000, as in {minPeriods: 12, billMinPeriods: true}"
 type SubscriptionFee struct {
 	// Period is the length of a billing period and must not be zero. With ActivatedAt
 	// it is a number of hours, minutes or seconds with a unit: 1h, 90m, 3600s. With a
@@ -90,12 +98,23 @@ type SubscriptionFee struct {
 	TickAlignment TickAlignment `json:"tickAlignment"`
 
 	// MinPeriods is the number of periods that must elapse after activation before a
-	// deleted Subscription's finalizer is removed. It only delays deletion: the time
-	// after deactivation is not charged.
+	// deleted Subscription's finalizer is removed. The time after deactivation is
+	// charged only with billMinPeriods.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=2147483647
 	MinPeriods *int32 `json:"minPeriods,omitempty"`
+
+	// BillMinPeriods charges a Subscription that ends early for the rest of minPeriods,
+	// each period when it is due. A partial first period counts as one.
+	// +optional
+	BillMinPeriods *bool `json:"billMinPeriods,omitempty"`
+
+	// Proration Exact charges the first and the last period for the active time only, by
+	// the real length of that period. If omitted, a month counts as 30.4375 days and the
+	// last period is charged in full.
+	// +optional
+	Proration Proration `json:"proration,omitempty"`
 
 	// PriceMicros is the price of one period, in millionths of the currency:
 	// 19000000 is 19.00.

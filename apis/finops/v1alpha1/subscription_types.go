@@ -19,9 +19,14 @@ const AnnotationTargetGate = "finops.stakater.com/target-gate"
 // uid of the earlier namespace, or "true".
 const AnnotationRestoredFrom = "finops.stakater.com/restored-from"
 
+// AnnotationSucceeds on a Subscription is the name of the one in the same namespace that it
+// takes over from. "kubectl finops change-plan" sets it, and finds its earlier output by it.
+const AnnotationSucceeds = "finops.stakater.com/succeeds"
+
 // SubscriptionSpec is the desired state of a Subscription.
 // +kubebuilder:validation:XValidation:rule="self.offeringRef == oldSelf.offeringRef",message="offeringRef is immutable; create a new Subscription instead"
 // +kubebuilder:validation:XValidation:rule="has(self.parent) == has(oldSelf.parent) && (!has(self.parent) || self.parent == oldSelf.parent)",message="parent is immutable; create a new Subscription instead"
+// +kubebuilder:validation:XValidation:rule="!has(self.startsAt) || !has(self.endsAt) || self.endsAt > self.startsAt",message="endsAt must be after startsAt, as in {startsAt: 2027-02-01T00:00:00Z, endsAt: 2027-03-01T00:00:00Z}"
 type SubscriptionSpec struct {
 	// OfferingRef refers to the Offering to subscribe to. It is immutable.
 	OfferingRef ObjectReference `json:"offeringRef"`
@@ -30,6 +35,22 @@ type SubscriptionSpec struct {
 	// be added, changed or removed after creation.
 	// +optional
 	Parent *SubscriptionParent `json:"parent,omitempty"`
+
+	// StartsAt is the earliest activation, such as 2027-02-01T00:00:00Z. A Subscription that
+	// waits only for this time is billed from exactly then, but never before its creation.
+	// +optional
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]{1,9})?(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$`
+	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998, such as 2027-02-01T00:00:00Z"
+	StartsAt *metav1.Time `json:"startsAt,omitempty"`
+
+	// EndsAt deactivates the Subscription permanently at exactly this time, with those that
+	// depend on it. It can be changed or removed until then, but not set to the past.
+	// +optional
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:Pattern=`^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]{1,9})?(Z|[+-](0[0-9]|1[0-4]):[0-5][0-9])$`
+	// +kubebuilder:validation:XValidation:rule="self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')",message="must be a time from 1970 to 9998, such as 2027-02-01T00:00:00Z"
+	EndsAt *metav1.Time `json:"endsAt,omitempty"`
 
 	// UsageSources select the workloads whose usage is charged. If empty, no usage is
 	// charged.

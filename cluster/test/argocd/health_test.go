@@ -158,7 +158,7 @@ func TestEveryReason(t *testing.T) {
 	cases := map[string]map[string][]string{
 		"Subscription": {
 			"Progressing": {"OfferingNotFound", "OfferingNotReady", "ParentSubscriptionNotFound", "ParentSubscriptionNotReady", "CompatibilityRequirementNotMet", "TargetNotFound", "ValidationError"},
-			"Degraded":    {"ParentSubscriptionDeactivated", "CircularDependencyDetected", "TargetIsSelfReference"},
+			"Degraded":    {"ParentSubscriptionDeactivated", "CircularDependencyDetected", "TargetIsSelfReference", "EndDateReached"},
 		},
 		"Offering": {
 			"Progressing": {"NoActivePricebook", "RequiredOfferingNotFound", "RequiredOfferingNotReady", "ValidationError"},
@@ -187,6 +187,8 @@ func TestEveryReason(t *testing.T) {
 
 func TestCornerCases(t *testing.T) {
 	ready, synced := [3]string{"Ready", "True", "Scheduled"}, [3]string{"Synced", "True", "ReconcileSuccess"}
+	dated := object("Subscription", [3]string{"Ready", "False", "NotStarted"}, synced)
+	dated["spec"] = map[string]any{"startsAt": "2027-02-01T00:00:00Z"}
 	newer := object("Subscription", ready, synced)
 	newer["metadata"] = map[string]any{"generation": 2}
 	failed := object("CostJob", ready, synced)
@@ -198,6 +200,7 @@ func TestCornerCases(t *testing.T) {
 		object map[string]any
 		want   string
 	}{
+		"NotStarted":      {reason: "A sync does not wait for the date.", object: dated, want: "Healthy"},
 		"NoStatus":        {reason: "Just applied.", object: map[string]any{"kind": "Subscription", "metadata": map[string]any{}}, want: "Progressing"},
 		"NoConditions":    {reason: "A collector may write before the controller.", object: map[string]any{"kind": "CostJob", "metadata": map[string]any{}, "status": map[string]any{"lastExecutionStatus": "Success"}}, want: "Progressing"},
 		"StaleGeneration": {reason: "Conditions of an older generation are ignored.", object: newer, want: "Progressing"},

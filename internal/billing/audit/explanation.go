@@ -47,6 +47,7 @@ type ExplainedCharge struct {
 type FeeSteps struct {
 	Terms          tick.Terms
 	ChargedUntil   time.Time   // The last boundary. Zero while the Subscription is active.
+	MinimumTerm    bool        // The hour has a tick that billMinPeriods charges beyond the deactivation.
 	Pending        bool        // The hour is still open, so its boundaries are not charged yet.
 	Earlier, Count int64       // The number of boundaries before and in the hour.
 	Boundaries     []time.Time // The first ten in the hour.
@@ -170,6 +171,9 @@ func (c *ExplainedCharge) addFeeSteps(b charge.Calculator) error {
 		return nil
 	}
 	c.Fee.Count, c.Recomputed = due.Ticks, due.Amount
+	if last, active := c.Fee.Earlier+due.Ticks, b.Active(); terms.BillMinPeriods && active.Ended() && due.Ticks > 0 {
+		c.Fee.MinimumTerm = last <= terms.MinPeriods && fee.Boundary(last).After(active.DeactivatedAt)
+	}
 	for n := range min(due.Ticks, 10) {
 		c.Fee.Boundaries = append(c.Fee.Boundaries, fee.Boundary(c.Fee.Earlier+n+1))
 	}

@@ -76,6 +76,15 @@ func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
 	if c.Details.ProratedSeconds > 0 {
 		p.linef("  Opening     the first tick is prorated to the %d seconds since activation at %s, rounded down", c.Details.ProratedSeconds, instant(active.ActivatedAt))
 	}
+	if d := c.Details; d.PeriodSeconds > 0 {
+		if d.ProratedSeconds == 0 {
+			p.linef("  Closing     the last tick is prorated to the %d seconds until deactivation, rounded down", d.ClosingSeconds)
+		}
+		p.linef("  Period      the whole period has %d seconds", d.PeriodSeconds)
+	}
+	if fee.MinimumTerm {
+		p.linef("  Minimum     the first %d ticks are charged even after deactivation", fee.Terms.MinPeriods)
+	}
 	if c.Details.CloseOut {
 		p.linef("  Closed out  written in advance when the Subscription was released")
 	}

@@ -134,7 +134,7 @@ func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offe
 		return ""
 	case waiting && offering == nil:
 		return "Offering " + s.Spec.OfferingRef.String() + " does not exist"
-	case waiting && c.Now.Sub(s.CreationTimestamp.Add(c.ClockOffset)) > activationDelay:
+	case waiting && c.Now.Sub(s.CreationTimestamp.Add(c.ClockOffset)) > activationDelay && c.Now.Sub(objects.GateSubscription(s).AwaitedStart) > activationDelay:
 		if ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady); ready != nil {
 			return "not activated (" + ready.Reason + ")"
 		}

@@ -164,6 +164,10 @@ func stepsOf(c audit.ExplainedCharge, scope report.Scope) *Steps {
 		steps.Fee = &Fee{
 			Period: fee.Terms.Period.String(), Alignment: string(fee.Terms.Period.Alignment()), DueAt: append([]time.Time{}, fee.Boundaries...),
 			ProratedSeconds: c.Details.ProratedSeconds, CloseOut: c.Details.CloseOut,
+			PeriodSeconds: c.Details.PeriodSeconds, ClosingSeconds: c.Details.ClosingSeconds,
+		}
+		if fee.MinimumTerm {
+			steps.Fee.MinPeriods = fee.Terms.MinPeriods
 		}
 	}
 	if c.Usage != nil {

@@ -85,6 +85,14 @@ type Fee struct {
 	DueAt           []time.Time `json:"dueAt"`           // The first ten.
 	ProratedSeconds int64       `json:"proratedSeconds"` // The length of a short first period, or 0.
 	CloseOut        bool        `json:"closeOut"`        // Charged in advance, after the deletion.
+
+	// With exact proration, PeriodSeconds is the real length of a prorated period, and
+	// ClosingSeconds the part that is charged if it is the last.
+	PeriodSeconds  int64 `json:"periodSeconds,omitempty"`
+	ClosingSeconds int64 `json:"closingSeconds,omitempty"`
+
+	// MinPeriods is set if the charge is for the rest of a billed minimum term.
+	MinPeriods int64 `json:"minPeriods,omitempty"`
 }
 
 // Usage lists the allocations behind a charge. Namespace scope leaves out Margin, Cluster

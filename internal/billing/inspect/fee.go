@@ -15,28 +15,32 @@ import (
 // fees caches billing terms by the Offering's serialized spec.
 type fees map[string]charge.Terms
 
-// closing returns the fee for the period in which a Subscription ends, which is charged
-// in full. currency applies unless the Offering sets one.
-func (f fees) closing(in gate.Input, end time.Time, currency string) (sums bill.Sums, err error) {
+// terms returns the terms that a Subscription is charged by. They are empty if unknown.
+func (f fees) terms(in gate.Input) (terms charge.Terms, err error) {
 	spec := billedSpec(in)
-	if !in.Self.Active() || spec == "" {
-		return sums, nil
-	}
 	terms, cached := f[spec]
-	if !cached {
-		if terms, err = objects.RecordedTerms(postgres.RecordedOffering{Spec: []byte(spec)}); err != nil {
-			return nil, err
+	if !cached && spec != "" {
+		if terms, err = objects.RecordedTerms(postgres.RecordedOffering{Spec: []byte(spec)}); err == nil {
+			f[spec] = terms
 		}
-		f[spec] = terms
 	}
-	if terms.Fee == nil {
+	return terms, err
+}
+
+// closing returns the fee for the period in which a Subscription ends and for the rest of
+// a billed minimum term. currency applies unless the Offering sets one.
+func (f fees) closing(in gate.Input, end time.Time, currency string) (sums bill.Sums, err error) {
+	if !in.Self.Active() {
 		return sums, nil
 	}
+	terms, err := f.terms(in)
+	if err != nil || terms.Fee == nil {
+		return sums, err
+	}
+	// A fee is due at the end of its period, so a period that ends in the last second counts.
 	fee := terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: *in.Self.ActivatedAt, DeactivatedAt: end})
-	// Snap returns the end of the last period. A fee is due at the end of its period, so
-	// the amount for the final second is that period's fee.
 	last, _ := fee.Snap()
-	amount, err := fee.Amount(last.Add(-time.Second), last)
+	amount, err := fee.Amount(end.Add(-time.Second), last)
 	if err == nil {
 		err = sums.Add(cmp.Or(terms.FeeCurrency, currency), bill.Micros(amount))
 	}

@@ -16,13 +16,16 @@ import (
 )
 
 // An Ending is a Subscription that a deletion deactivates. Its ClosingFee is the fee for
-// its last period, which is charged in full.
+// its last period and the rest of a billed minimum term.
 type Ending struct {
 	UID        string      `json:"uid"`
 	Namespace  string      `json:"namespace"`
 	Name       string      `json:"name"`
 	Reason     gate.Reason `json:"reason"`
 	ClosingFee bill.Sums   `json:"closingFee"`
+
+	// EndsAt is when dates end it without the deletion, or zero.
+	EndsAt time.Time `json:"endsAt,omitzero"`
 }
 
 // An Impact lists the consequences of a deletion.
@@ -30,6 +33,8 @@ type Impact struct {
 	Ends    []Ending `json:"ends"`    // By namespace and name.
 	Orphans []string `json:"orphans"` // The sorted uids of those that outlive their parent.
 	Hidden  int      `json:"hidden"`  // The number of endings out of scope.
+
+	Later []Rescheduling `json:"later,omitempty"` // By namespace and name.
 
 	Total       bill.Sums `json:"-"` // Of the closing fees in Ends.
 	OrphanNames []string  `json:"-"` // NAMESPACE/NAME.
@@ -51,6 +56,7 @@ func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *report.S
 		}
 	}
 	inputs := s.inputs(now)
+	members := s.schedule(inputs, now)
 	outcome := cascade.Cluster{Subscriptions: inputs, Removed: s.removed}.Delete(deleted)
 
 	impact := Impact{Ends: []Ending{}, Orphans: []string{}, Warnings: s.warnings(deleted)}
@@ -65,7 +71,10 @@ func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *report.S
 		if err = cmp.Or(err, impact.Total.AddAll(fee)); err != nil {
 			return Impact{}, fmt.Errorf("cannot compute the closing fee of %s: %w", self.Key, err)
 		}
-		impact.Ends = append(impact.Ends, Ending{UID: self.UID, Namespace: self.Key.Namespace, Name: self.Key.Name, Reason: decision.Reason, ClosingFee: fee})
+		impact.Ends = append(impact.Ends, Ending{
+			UID: self.UID, Namespace: self.Key.Namespace, Name: self.Key.Name, Reason: decision.Reason, ClosingFee: fee,
+			EndsAt: inputs[i].Timeline.End,
+		})
 	}
 	for _, i := range outcome.Orphans {
 		if self := inputs[i].Self; snapshot.Scope.Contains(self.Key.Namespace) {
@@ -76,7 +85,18 @@ func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *report.S
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 	})
 	slices.Sort(impact.Orphans)
+	impact.addLater(s.rescheduled(inputs, members, outcome.Ends, now), snapshot.Scope)
 	return impact, nil
+}
+
+func (i *Impact) addLater(all []Rescheduling, scope report.Scope) {
+	for _, r := range all {
+		if scope.Contains(r.Namespace) {
+			i.Later = append(i.Later, r)
+		} else if r.Reason != gate.NotStarted {
+			i.Hidden++
+		}
+	}
 }
 
 func (s *state) warnings(deleted []int) []string {

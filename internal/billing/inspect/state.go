@@ -67,15 +67,20 @@ func (s *state) inputs(now time.Time) []gate.Input {
 	for i := range inputs {
 		in := gate.Input{
 			Now: now, Rules: s.rules, Self: objects.GateSubscription(&s.subscriptions[i]),
-			Offering: gate.Gone[gate.Offering](), Recorded: gate.Gone[gate.Recorded](),
+			Recorded: gate.Gone[gate.Recorded](),
 		}
-		if offering, found := s.offerings[in.Self.Offering]; found {
-			in.Offering = offering
-		}
+		in.Offering = s.offeringOf(in.Self.Offering)
 		if terms, found := s.terms[s.restores.Original(in.Self.UID)]; found {
 			in.Recorded = gate.Found(terms)
 		}
 		inputs[i] = in
 	}
 	return inputs
+}
+
+func (s *state) offeringOf(key ref.Key) gate.Read[gate.Offering] {
+	if offering, found := s.offerings[key]; found {
+		return offering
+	}
+	return gate.Gone[gate.Offering]()
 }

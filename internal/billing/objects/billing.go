@@ -18,11 +18,7 @@ import (
 func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 	var fee *tick.Terms
 	if f := p.SubscriptionFee; f != nil {
-		var minPeriods int64
-		if f.MinPeriods != nil {
-			minPeriods = int64(*f.MinPeriods)
-		}
-		terms, err := tick.ParseTerms(tick.Alignment(f.TickAlignment), f.Period, money.Micros(f.PriceMicros), minPeriods)
+		terms, err := FeeTerms(f)
 		if err != nil {
 			return charge.Terms{}, err
 		}
@@ -45,6 +41,19 @@ func Terms(p v1alpha1.Pricing) (charge.Terms, error) {
 		terms.Custom = append(terms.Custom, charge.Meter{Name: meter.Name(m.Name), Margin: margin(m.Margins)})
 	}
 	return terms, err
+}
+
+// FeeTerms converts a fee. It returns an error if it is invalid.
+func FeeTerms(f *v1alpha1.SubscriptionFee) (tick.Terms, error) {
+	var minPeriods int64
+	if f.MinPeriods != nil {
+		minPeriods = int64(*f.MinPeriods)
+	}
+	terms, err := tick.ParseTerms(tick.Alignment(f.TickAlignment), f.Period, money.Micros(f.PriceMicros), minPeriods)
+	if err != nil {
+		return terms, err
+	}
+	return terms.With(string(f.Proration), f.BillMinPeriods != nil && *f.BillMinPeriods)
 }
 
 func margin(m *v1alpha1.Margins) money.Margin {

@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
@@ -36,9 +39,28 @@ func GateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	if at := s.Status.DeactivatedAt; at != nil {
 		g.DeactivatedAt = &at.Time
 	}
+	g.StartsAt, g.EndsAt = date(s.Spec.StartsAt), date(s.Spec.EndsAt)
+	for i := range s.Status.Conditions {
+		switch c := &s.Status.Conditions[i]; {
+		case c.Type == v1alpha1.TypeActive:
+			g.Orphaned = c.Reason == v1alpha1.ReasonOrphaned
+		case c.Type == v1alpha1.TypeReady && g.ActivatedAt == nil:
+			if g.LastReason = gate.Reason(c.Reason); !g.StartsAt.IsZero() {
+				g.AwaitedStart = gate.ParseAwaitedStart(c.Message)
+			}
+		}
+	}
 	g.ChargedTo = LastChargeRunHour(s)
 	g.WallActivatedAt = ActiveSince(s)
 	return g
+}
+
+// date returns a time of the spec in whole seconds, or zero.
+func date(t *metav1.Time) time.Time {
+	if t == nil {
+		return time.Time{}
+	}
+	return t.UTC().Truncate(time.Second)
 }
 
 // GateTarget converts a target reference to the type of package gate. Nil stays nil.

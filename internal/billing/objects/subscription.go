@@ -30,3 +30,16 @@ func LastChargeRunHour(s *v1alpha1.Subscription) *time.Time {
 	}
 	return nil
 }
+
+// Consecutive reports whether one of two Subscriptions takes over from the other, so that
+// they are never active at the same time.
+func Consecutive(a, b *v1alpha1.Subscription) bool {
+	follows := func(next, previous *v1alpha1.Subscription) bool {
+		start, end := next.Spec.StartsAt, previous.Spec.EndsAt
+		if start == nil || end == nil { // The end date may be the next request.
+			return start != nil && next.Status.ActivatedAt == nil && next.Namespace == previous.Namespace && next.Annotations[v1alpha1.AnnotationSucceeds] == previous.Name
+		}
+		return !start.Before(end)
+	}
+	return follows(a, b) || follows(b, a)
+}

@@ -1,10 +1,13 @@
 package objects
 
 import (
+	"cmp"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
@@ -25,6 +28,19 @@ func SubscriptionWarnings(s *v1alpha1.Subscription) []warning.Warning {
 // MeterWarnings returns the warnings that depend on the Subscription's Offering.
 func MeterWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warning {
 	return warning.NoSources(warningSources(s.Spec), UsageMeters(o))
+}
+
+// EndWarnings warns if the Subscription pays the Offering's fee beyond its end date.
+func EndWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warning {
+	start := cmp.Or(s.Status.ActivatedAt, s.Spec.StartsAt)
+	if start == nil || s.Spec.EndsAt == nil || o.Spec.Pricing.SubscriptionFee == nil {
+		return nil
+	}
+	terms, err := FeeTerms(o.Spec.Pricing.SubscriptionFee)
+	if err != nil {
+		return nil
+	}
+	return warning.FeeBeyondEnd(terms, tick.ActivePeriod{ActivatedAt: date(start), DeactivatedAt: date(s.Spec.EndsAt)})
 }
 
 // UsageMeters returns the names of an Offering's meters, without the fee.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
@@ -16,20 +18,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
-// A chargeable is an activated Subscription that has not been released.
+// A chargeable is a Subscription that is activated, or that a date will activate, and has not been released.
 type chargeable struct {
 	forecast.Subscription
 
 	budget     *bill.Budget
 	sharesIdle bool
 	err        error // Set if its fee is invalid.
-}
-
-// recordedFee is an Offering's subscriptionFee as stored in its spec.
-type recordedFee struct {
-	TickAlignment tick.Alignment `json:"tickAlignment"`
-	Period        string         `json:"period"`
-	PriceMicros   money.Micros   `json:"priceMicros"`
 }
 
 // recordedBudget is a Subscription's budget as stored in its spec.
@@ -67,23 +62,28 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 
 		ID                   int64
 		FinalEnd, ChargedEnd time.Time
-		Fee                  *recordedFee
+		Fee                  *v1alpha1.SubscriptionFee
 		FeeCurrency          string
 		Budget               *recordedBudget
 		SharesIdle           bool
 	}
+	dates, err := r.snapshot.schedule(ctx)
+	if err != nil {
+		return nil, err
+	}
 	var all []chargeable
-	q := r.snapshot.Query("the terms of the Subscriptions", sqlFile("forecast_terms"), pgx.NamedArgs{"uids": r.uids})
-	err := postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
+	q := r.snapshot.Query("the terms of the Subscriptions", sqlFile("forecast_terms"), pgx.NamedArgs{"uids": r.uids, "starting": dates.starting()})
+	err = postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
 		c := chargeable{sharesIdle: s.SharesIdle}
 		c.Version, c.Active, c.FinalEnd, c.FeeCurrency = r.versions[s.ID], s.ActivePeriod, s.FinalEnd, s.FeeCurrency
+		c.Active = dates.apply(c.Version.UID, c.Active, c.FinalEnd)
 		c.ChargedEnd, c.Idle = s.ChargedEnd, r.shares[c.Version.UID]
 		if s.Budget != nil {
 			c.budget = &bill.Budget{Amount: bill.Micros(s.Budget.AmountMicros), Currency: s.Budget.Currency}
 		}
 		if s.Fee != nil {
 			var terms tick.Terms
-			if terms, c.err = tick.ParseTerms(s.Fee.TickAlignment, s.Fee.Period, s.Fee.PriceMicros, 0); c.err == nil {
+			if terms, c.err = objects.FeeTerms(s.Fee); c.err == nil {
 				c.Fee = &terms
 			}
 		}

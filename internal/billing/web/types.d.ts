@@ -144,6 +144,9 @@ interface Fee {
   period: string;
   alignment: string;
   proratedSeconds: number;
+  periodSeconds?: number;
+  closingSeconds?: number;
+  minPeriods?: number;
   closeOut: boolean;
 }
 

@@ -178,7 +178,7 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 		if s.complete || end.After(c.Hours.To) {
 			end = c.Hours.To
 		}
-		if !end.After(c.Hours.From) || !s.active.ActivatedAt.Before(end) || lastFinal[i].IsZero() && s.endedBy(c.Month.From) {
+		if !end.After(c.Hours.From) || !s.active.ActivatedAt.Before(end) || lastFinal[i].IsZero() && s.endedBy(c.Month.From, r.proposal) {
 			continue
 		}
 		stack := rerating.StackOf(earlier, s.uid)

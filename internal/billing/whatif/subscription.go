@@ -81,8 +81,12 @@ func (s *subscription) enter(from time.Time) {
 	s.stored, s.lines, s.custom, s.pending = s.stored[:0], s.lines[:0], s.custom[:0], s.pending[:0]
 }
 
-// endedBy reports whether no charge is due from t on, unless it is a closing fee.
-func (s *subscription) endedBy(t time.Time) bool {
+// endedBy reports whether no charge is due from t on, unless it is a closing fee. The
+// proposal may add a billed minimum term.
+func (s *subscription) endedBy(t time.Time, proposal *rerating.Layer) bool {
+	if fee := proposal.Offerings[s.history[0].Version.properties.Offering].Terms.Fee; fee != nil && fee.BillMinPeriods && fee.Apply(s.active).PaidUntil().After(t) {
+		return false
+	}
 	return s.complete && s.active.DeactivatedAt.Before(t)
 }
 

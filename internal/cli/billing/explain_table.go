@@ -93,12 +93,7 @@ func writeSteps(w io.Writer, c explain.Charge) {
 	fmt.Fprintf(w, "%s of %s: %s\n", plugin.Printable(c.Source()), plugin.Printable(c.Steps.Offering), unroundedSums(c.Amount))
 	if fee := c.Steps.Fee; fee != nil {
 		fmt.Fprintf(w, "%s per %s, aligned to %s. Periods charged in this hour: %s.\n", unrounded(c.UnitPrice, c.Currency), fee.Period, fee.Alignment, c.Quantity)
-		if fee.ProratedSeconds > 0 {
-			fmt.Fprintf(w, "The first period is prorated to the %d seconds since activation.\n", fee.ProratedSeconds)
-		}
-		if fee.CloseOut {
-			fmt.Fprintln(w, "This last period was charged in advance, after the Subscription was deleted.")
-		}
+		writeFeeNotes(w, fee)
 	}
 	if u := c.Steps.Usage; u != nil && u.Custom != nil {
 		writeCustomUsage(w, c)
@@ -199,4 +194,21 @@ func unroundedSums(sums bill.Sums) number {
 		parts[i] = sums[currency].Decimal() + " " + currency
 	}
 	return number(cmp.Or(strings.Join(parts, ", "), "0"))
+}
+
+func writeFeeNotes(w io.Writer, fee *explain.Fee) {
+	switch {
+	case fee.PeriodSeconds > 0 && fee.ProratedSeconds > 0:
+		fmt.Fprintf(w, "The first period is prorated to the %d of its %d seconds since activation.\n", fee.ProratedSeconds, fee.PeriodSeconds)
+	case fee.PeriodSeconds > 0:
+		fmt.Fprintf(w, "The last period is prorated to the %d of its %d seconds until deactivation.\n", fee.ClosingSeconds, fee.PeriodSeconds)
+	case fee.ProratedSeconds > 0:
+		fmt.Fprintf(w, "The first period is prorated to the %d seconds since activation.\n", fee.ProratedSeconds)
+	}
+	if fee.MinPeriods > 0 {
+		fmt.Fprintf(w, "The minimum term of %d periods is charged even after deactivation.\n", fee.MinPeriods)
+	}
+	if fee.CloseOut {
+		fmt.Fprintln(w, "This last period was charged in advance, after the Subscription was deleted.")
+	}
 }

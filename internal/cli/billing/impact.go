@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +16,7 @@ import (
 )
 
 // newImpactCommand returns "kubectl finops impact". A closing fee is the fee for the
-// period in which a Subscription is deactivated; it is charged in full.
+// period in which a Subscription is deactivated, and for the rest of a billed minimum term.
 func newImpactCommand(o *options) *cobra.Command {
 	return &cobra.Command{
 		Use:     "impact SUBSCRIPTION...",
@@ -38,6 +39,9 @@ func newImpactCommand(o *options) *cobra.Command {
 			if o.output == outputCSV && impact.Hidden > 0 {
 				o.warnf("%d more in other namespaces would be deactivated", impact.Hidden)
 			}
+			if o.output == outputCSV && len(impact.Later) > 0 {
+				o.warnf("%d more would end or not start at a later date; use -o table to list them", len(impact.Later))
+			}
 			return o.print(result{
 				value: impact,
 				table: func(w io.Writer) { writeImpact(w, impact) },
@@ -54,7 +58,7 @@ func newImpactCommand(o *options) *cobra.Command {
 }
 
 func writeImpact(w io.Writer, impact inspect.Impact) {
-	if len(impact.Ends)+impact.Hidden == 0 {
+	if len(impact.Ends)+len(impact.Later)+impact.Hidden == 0 {
 		fmt.Fprintln(w, "The deletion would deactivate no Subscription.")
 		return
 	}
@@ -65,6 +69,7 @@ func writeImpact(w io.Writer, impact inspect.Impact) {
 	}
 	t.row(append(totalLabel(2), impact.Total)...)
 	t.write(w)
+	writeImpactDates(w, impact)
 	if impact.Hidden > 0 {
 		fmt.Fprintf(w, "\nIt would also deactivate %d in other namespaces. Use -A to list them.\n", impact.Hidden)
 	}
@@ -76,5 +81,27 @@ func writeImpact(w io.Writer, impact inspect.Impact) {
 	}
 	for _, name := range impact.OrphanNames {
 		fmt.Fprintln(w, " ", plugin.Printable(name))
+	}
+}
+
+func writeImpactDates(w io.Writer, impact inspect.Impact) {
+	var notes []string
+	for _, e := range impact.Ends {
+		if !e.EndsAt.IsZero() {
+			notes = append(notes, fmt.Sprintf("%s/%s ends at %s without the deletion.", e.Namespace, e.Name, e.EndsAt.Format(time.RFC3339)))
+		}
+	}
+	for _, r := range impact.Later {
+		effect := fmt.Sprintf("be deactivated (%s)", r.Reason)
+		if r.Reason == gate.NotStarted {
+			effect = "no longer start"
+		}
+		notes = append(notes, fmt.Sprintf("%s/%s would %s at %s.", r.Namespace, r.Name, effect, r.At.Format(time.RFC3339)))
+	}
+	if len(notes) > 0 {
+		fmt.Fprintln(w)
+	}
+	for _, note := range notes {
+		fmt.Fprintln(w, plugin.Printable(note))
 	}
 }

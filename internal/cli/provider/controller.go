@@ -159,7 +159,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	var openWebhooks func() error
 	if webhooks != nil {
-		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard()}); err != nil {
+		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: businessClock(f.clockOffset)}); err != nil {
 			return err
 		}
 	}

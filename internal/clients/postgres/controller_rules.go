@@ -18,3 +18,17 @@ func StoreControllerRules(ctx context.Context, db DB, clusterID string, at time.
 		"target_same_namespace_only": r.TargetSameNamespaceOnly, "target_kinds": r.TargetKinds,
 	}))
 }
+
+const rulesSQL = `
+SELECT enforce_allow_override, detect_parent_cycles, target_kinds, target_same_namespace_only
+  FROM controller_rules
+ WHERE cluster_id = $1`
+
+// ControllerRules returns the recorded flags, or false if the controller has not stored them yet.
+func ControllerRules(ctx context.Context, db DB, clusterID string) (gate.Rules, bool, error) {
+	rows, err := All[gate.Rules](ctx, db, NewQuery("read the controller's rules", rulesSQL, clusterID))
+	if len(rows) == 0 {
+		return gate.Rules{}, false, err
+	}
+	return rows[0], true, nil
+}

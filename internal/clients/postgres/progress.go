@@ -17,6 +17,14 @@ type ChargeProgress struct {
 
 	// FinalBefore is the end of the Subscription's last final hour, or nil.
 	FinalBefore *time.Time
+
+	// Running is true while a run holds the ChargeRunLock.
+	Running bool
+}
+
+// ChargeRunLock identifies the lock that serializes the charge runs of a cluster.
+func ChargeRunLock(clusterID string) LockKey {
+	return LockKey{Work: "charge-collection", Scope: clusterID}
 }
 
 // RecordChargeRun records that a run may finalize the hours before hour. A
@@ -27,5 +35,7 @@ func RecordChargeRun(ctx context.Context, db DB, clusterID string, hour, now tim
 
 // ReadChargeProgress returns one entry for each object uid, in the same order.
 func ReadChargeProgress(ctx context.Context, db DB, clusterID string, uids []string) ([]ChargeProgress, error) {
-	return All[ChargeProgress](ctx, db, NewQuery("read the charge progress", sqlFile("charge_progress"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids}))
+	work, scope := ChargeRunLock(clusterID).advisoryKeys()
+	args := pgx.StrictNamedArgs{"cluster_id": clusterID, "uids": uids, "work": work, "scope": scope}
+	return All[ChargeProgress](ctx, db, NewQuery("read the charge progress", sqlFile("charge_progress"), args))
 }

@@ -65,7 +65,7 @@ func overlaps(ctx context.Context, cache client.Reader, before, s *v1alpha1.Subs
 		overlapping := func(o v1alpha1.UsageSource) bool { return warning.Source(u).Overlaps(warning.Source(o)) }
 		for n := range others.Items {
 			other := &others.Items[n]
-			if member(other).Key == member(s).Key || !slices.ContainsFunc(other.Spec.UsageSources, overlapping) {
+			if member(other).Key == member(s).Key || objects.Consecutive(s, other) || !slices.ContainsFunc(other.Spec.UsageSources, overlapping) {
 				continue
 			}
 			shared := slices.DeleteFunc(slices.Clone(meters(s.Spec.OfferingRef)), func(m string) bool { return !slices.Contains(meters(other.Spec.OfferingRef), m) })

@@ -8,15 +8,18 @@
 // Only the creation of Offerings and Subscriptions and the deletion of Offerings
 // can be rejected, and a failed read rejects them. Updates, status writes and
 // finalizer removal must work during an outage, so warnings about edits and about
-// PriceBooks come from a separate webhook that fails open.
+// PriceBooks come from a separate webhook that fails open. The only edit that it
+// rejects is an end date in the past.
 package billing
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"sync/atomic"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -38,6 +41,9 @@ type Settings struct {
 
 	// Guard selects which dependents block the deletion of an Offering.
 	Guard offer.Guard
+
+	// Clock is the billing clock. Nil is the system clock.
+	Clock clock.PassiveClock
 }
 
 // Setup registers the webhooks and their readiness checks. The Offering and
@@ -60,11 +66,12 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	subscriptions := &subscriptions{cache: mgr.GetClient(), detectParentCycles: s.DetectParentCycles}
 	d, warnings := &startupGuard{}, admission.HandlerFunc(admitWithWarnings)
 
+	dates := endDates{clock: cmp.Or[clock.PassiveClock](s.Clock, clock.RealClock{}), live: mgr.GetAPIReader()}
 	server := mgr.GetWebhookServer()
 	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
-	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(warnOverlaps(mgr.GetClient(), subscriptions.handler()))})
+	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(dates.wrap(warnOverlaps(mgr.GetClient(), subscriptions.handler())))})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
-	server.Register(WarningsPath, &admission.Webhook{Handler: d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings), RecoverPanic: new(bool)})
+	server.Register(WarningsPath, &admission.Webhook{Handler: dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {
 			return nil, errors.Wrapf(err, "cannot add readiness check %q", name)

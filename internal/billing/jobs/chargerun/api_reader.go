@@ -20,6 +20,7 @@ import (
 // A snapshot holds the objects read from the API server at the start of a run.
 type snapshot struct {
 	subs      []*subscriptionState
+	listed    []*subscriptionState // The objects, including those that are not charged.
 	offerings map[ref.Key]*v1alpha1.Offering
 
 	// feeCurrency is the currency of the active PriceBook, or empty if there is none.

@@ -47,6 +47,9 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 	if err := resolver.resolve(ctx, snap); err != nil {
 		return p, err
 	}
+	if err := l.resolveDates(ctx, snap); err != nil {
+		return p, err
+	}
 	l.checkIdleCollection(ctx, snap)
 	if err := l.planWindows(ctx, p); err != nil {
 		return p, err
@@ -100,6 +103,7 @@ func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
 		return snapshot{}, err
 	}
 
+	snap.listed = slices.Clone(snap.subs)
 	snap.subs = slices.DeleteFunc(snap.subs, func(s *subscriptionState) bool { return !s.activated() && !s.awaitingRelease })
 	if l.scope.kind == scopeMissing {
 		if err := finder.markSeen(ctx, snap.subs); err != nil {

@@ -50,6 +50,7 @@ func (l loader) planWindows(ctx context.Context, p plan) error {
 		if !s.chargeable() {
 			continue
 		}
+		s.expectEnd(watermarks[s.uid])
 		s.windows = s.calculator.Windows(p.pinned, watermarks[s.uid])
 		if s.superseded() {
 			s.windows = s.windows.Before(*s.missing.SuccessorActivatedAt)

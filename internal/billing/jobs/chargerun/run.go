@@ -19,9 +19,6 @@ import (
 // FieldManager is the field manager and event source of the collector.
 const FieldManager = "finops-charge-collector"
 
-// lockName identifies the database lock that serializes the runs of a cluster.
-const lockName = "charge-collection"
-
 // Dependencies are the external collaborators of a run.
 type Dependencies struct {
 	// Client must not read from a cache.
@@ -94,7 +91,7 @@ func (r run) execute(ctx context.Context) (result, error) {
 	defer postgres.Close(ctx, db.pool)
 
 	var res result
-	key := postgres.LockKey{Work: lockName, Scope: s.ClusterID}
+	key := postgres.ChargeRunLock(s.ClusterID)
 	err = postgres.WithLock(ctx, db.pool, key, s.DatabaseInitTimeout, func(ctx context.Context) (err error) {
 		res, err = r.runSteps(ctx, db, runHour)
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -37,6 +38,7 @@ type subscriptionState struct {
 	finalizerRemoved bool // Deleted, and has only other finalizers.
 	observed         observedStatus
 	budget           *v1alpha1.Budget
+	self             gate.Subscription // For the dates of its family.
 
 	recordedRoot string                  // The compatibility root of a restored object's record.
 	missing      *postgres.MissingRecord // Nil if the object exists.
@@ -45,6 +47,8 @@ type subscriptionState struct {
 	calculator        *charge.Calculator // Nil if no terms were resolved.
 	offeringUID       string             // The Offering whose terms apply.
 	offeringVersionID int64
+	billedSpec        *v1alpha1.OfferingSpec
+	expectedEnd       time.Time // Zero unless dates end it.
 	versionID         int64
 	declares          bool           // It has or had quantities.
 	windows           charge.Windows // The hours left to charge.
@@ -86,6 +90,7 @@ func newSubscriptionState(s *v1alpha1.Subscription) *subscriptionState {
 		finalizerRemoved: s.DeletionTimestamp != nil && !slices.Contains(s.Finalizers, v1alpha1.SubscriptionFinalizer),
 		observed:         observed,
 		budget:           s.Spec.Budget,
+		self:             detached(objects.GateSubscription(s)),
 		lastMonth:        s.Status.LastMonth,
 		budgetCondition:  observed.budget,
 	}

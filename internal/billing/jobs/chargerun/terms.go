@@ -125,6 +125,7 @@ func (s *subscriptionState) setTerms(o *offering) {
 	default:
 		calculator := charge.NewCalculator(o.terms, s.period, s.sources.nonEmpty())
 		s.calculator, s.offeringUID, s.offeringVersionID = &calculator, o.uid, o.versionID
+		s.billedSpec = &o.spec
 	}
 }
 

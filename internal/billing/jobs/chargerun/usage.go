@@ -29,7 +29,7 @@ func (w *batchWriter) meteredSubscriptions() iter.Seq[postgres.MeteredSubscripti
 		for _, s := range w.metered {
 			u := postgres.MeteredSubscription{
 				VersionID:   s.versionID,
-				Active:      s.period,
+				Active:      s.calculator.Active(),
 				FirstWindow: s.windows.First,
 				EndWindow:   s.windows.End,
 				Meters:      s.calculator.Meters(),

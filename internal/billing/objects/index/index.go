@@ -39,6 +39,17 @@ const (
 	// namespaces that their usage sources name.
 	SubscriptionsBySourceNamespace = "spec.usageSources.namespace"
 
+	// DatedSubscriptionsByRoot indexes the Subscriptions with a start or end date by family,
+	// and all of them by [AnyRoot].
+	DatedSubscriptionsByRoot = "dated"
+
+	// AnyRoot is a key of DatedSubscriptionsByRoot.
+	AnyRoot = "*"
+
+	// UnrootedSubscriptionsByOffering indexes the Subscriptions that have not ended and have
+	// no root yet by their Offering's namespace/name.
+	UnrootedSubscriptionsByOffering = "unrooted"
+
 	// OfferingsByRequired indexes Offerings by the namespace/name of each Offering
 	// they require.
 	OfferingsByRequired = "spec.compatibility.requiredOfferings"
@@ -52,6 +63,20 @@ func binding(s *v1alpha1.Subscription) []string {
 		return nil
 	}
 	return []string{Binding(s.Status.CompatibilityRoot, s.Spec.OfferingRef.String())}
+}
+
+func datedRoots(s *v1alpha1.Subscription) []string {
+	if s.Spec.StartsAt == nil && s.Spec.EndsAt == nil {
+		return nil
+	}
+	return []string{s.Status.CompatibilityRoot, AnyRoot}
+}
+
+func unrooted(s *v1alpha1.Subscription) []string {
+	if s.Status.CompatibilityRoot != "" || s.Status.DeactivatedAt != nil {
+		return nil
+	}
+	return []string{s.Spec.OfferingRef.String()}
 }
 
 func sourceNamespaces(s *v1alpha1.Subscription) []string {
@@ -75,8 +100,10 @@ func AddSubscriptions(ctx context.Context, indexer client.FieldIndexer) error {
 			}
 			return []string{s.Status.CompatibilityRoot}
 		},
-		SubscriptionsByBinding:         binding,
-		SubscriptionsBySourceNamespace: sourceNamespaces,
+		SubscriptionsByBinding:          binding,
+		DatedSubscriptionsByRoot:        datedRoots,
+		UnrootedSubscriptionsByOffering: unrooted,
+		SubscriptionsBySourceNamespace:  sourceNamespaces,
 		ActiveSubscriptionsByBinding: func(s *v1alpha1.Subscription) []string {
 			if s.Status.ActivatedAt == nil || s.Status.DeactivatedAt != nil {
 				return nil

@@ -31,5 +31,5 @@ SELECT s.id, s.activated_at, s.deactivated_at, w.finalized_through + '1 hour' AS
                         AND window_start >= coalesce(w.finalized_through, s.activated_at - interval '1 hour')
                       ORDER BY window_start DESC
                       LIMIT 1) AS latest ON true
- WHERE s.activated_at IS NOT NULL AND s.deleted_at IS NULL
+ WHERE (s.activated_at IS NOT NULL OR s.uid = ANY (@starting::text[]::uuid[])) AND s.deleted_at IS NULL
  ORDER BY s.namespace, s.name, s.uid

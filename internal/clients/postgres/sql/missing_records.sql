@@ -7,8 +7,9 @@ SELECT u.uid::text AS uid, v.namespace, v.name, v.offering_namespace, v.offering
        CASE WHEN restore.restored_at IS NULL OR restore.restored_at <= m.missing_since THEN m.missing_since END AS missing_since,
        -- Each of these was written while the object existed. It was active in the hour of a provisional row.
        date_trunc('second', greatest(
-           v.activated_at + interval '1 second', v.valid_from, u.last_seen_at, restore.restored_at,
-           w.finalized_through + interval '1 hour', w.updated_at, provisional.seen_at)) AS last_seen_at,
+           v.activated_at + interval '1 second', w.finalized_through + interval '1 hour',
+           least(greatest(v.valid_from, u.last_seen_at, restore.restored_at, w.updated_at, provisional.seen_at),
+                 (v.spec ->> 'endsAt')::timestamptz))) AS last_seen_at,
        coalesce(successor.uid::text, '') AS successor_uid,
        successor.activated_at AS successor_activated_at
   FROM unsettled_subscriptions AS u

@@ -10,6 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
 const (
@@ -29,6 +30,8 @@ func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscript
 	case d.ActivatedAt != nil && e.businessTime != nil:
 		created := e.businessTime(s.CreationTimestamp.Time)
 		in.Self.Bounds.CreatedAt = &created
+	case d.Dated && in.Self.Active():
+		in.Self.Bounds.FinalBefore, in.TimelineErr = e.finalBefore(ctx, s, *d.DeactivatedAt, in.Now)
 	case d.DeactivatedAt != nil && in.Self.Active():
 		// A database outage must not block a deactivation. The hour in
 		// status.costs is then the only bound.
@@ -39,6 +42,23 @@ func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscript
 		return d
 	}
 	return gate.Decide(in)
+}
+
+// finalBefore returns the end of the final hours of a Subscription that dates ended at end. A
+// run that began before the date was set may be finalizing later hours, so it fails while one
+// is in progress. Waiting loses nothing, because any later run knows the date.
+func (e *external) finalBefore(ctx context.Context, s *v1alpha1.Subscription, end, now time.Time) (*time.Time, error) {
+	p, err := e.mirror.ChargeProgress(ctx, string(s.UID))
+	switch {
+	case err != nil && !end.Before(hour.Of(now)):
+		return nil, nil //nolint:nilnil // The hour in progress cannot be final.
+	case err != nil || p.RunHour == nil || !p.RunHour.After(end):
+	case p.Running:
+		err = errors.New("a charge run is in progress")
+	default: // The run may have finished after the statement took its snapshot.
+		p, err = e.mirror.ChargeProgress(ctx, string(s.UID))
+	}
+	return p.FinalBefore, errors.Wrapf(err, "cannot record the deactivation at %s yet", end.Format(time.RFC3339))
 }
 
 // warnOfClockSkew emits an event if a bound moved a timestamp noticeably.

@@ -94,7 +94,7 @@ func usageSourceIgnored(i int) event.Event {
 // and one-time warnings. Call it after the status is stored.
 func (e *external) recordTransitionEvents(before, after *v1alpha1.Subscription, d gate.Decision, fallback *gate.FallbackRelease) {
 	if before.Status.ActivatedAt == nil && after.Status.ActivatedAt != nil && !e.restored() {
-		e.record.Event(after, activated(string(d.Reason)))
+		e.record.Event(after, activated(string(gate.ActivationSucceeded)))
 	}
 	if before.Status.DeactivatedAt == nil && after.Status.DeactivatedAt != nil && (d.Kind != gate.AlreadyDeactivated || !e.restored()) {
 		e.record.Event(after, deactivated(d))
@@ -134,7 +134,7 @@ func (e *external) recordTermsEvents(before, after *v1alpha1.Subscription, in ga
 }
 
 func (e *external) recordGateEvents(before, after *v1alpha1.Subscription, d gate.Decision) {
-	if d.Kind != gate.Blocked {
+	if d.Kind != gate.Blocked || d.Reason == gate.NotStarted { // Waiting for a date is not a failure.
 		return
 	}
 	previous := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.TypeReady)

@@ -11,14 +11,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/timeline"
 )
 
 // gather collects the input of the gates, the preconditions for billing. It reads
 // the clock last: listing thousands of related Subscriptions can take seconds, and a
 // deactivation must not fall into an hour whose charges became final meanwhile.
 func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
+	// The relatives come first, so that the gates never see an older state of them.
+	members, err := e.readRelatives(ctx, s, from)
 	in := e.read(ctx, s, from)
-	in.Now = e.clock.Now()
+	in.Now, in.TimelineErr = e.clock.Now(), errors.Wrap(err, "cannot read the dates of the family")
+	if len(members) > 0 {
+		in.Timeline = timeline.Resolve(members, e.tombstones.parents(ctx), in.Now)[0]
+	}
 	return in
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
@@ -77,7 +78,7 @@ func (x *sourceIndex) overlapping(s *v1alpha1.Subscription, u v1alpha1.UsageSour
 		defer x.mu.RUnlock()
 		for _, candidates := range candidateRanges(x.families[s.Status.CompatibilityRoot], u) {
 			for _, c := range candidates {
-				if c.owner.UID != s.UID && warning.Source(u).Overlaps(warning.Source(*c.source)) && !yield(c.owner) {
+				if c.owner.UID != s.UID && !objects.Consecutive(s, c.owner) && warning.Source(u).Overlaps(warning.Source(*c.source)) && !yield(c.owner) {
 					return
 				}
 			}

@@ -85,7 +85,9 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		Finalizer: v1alpha1.SubscriptionFinalizer,
 		// All other Subscriptions keep their finalizer until their last charges are written.
 		CanRemoveFinalizer: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
-		Poll:               f.targets.poll,
+		Poll: func(mg resource.Managed, common time.Duration) time.Duration {
+			return untilNextDate(o.Clock, mg, f.targets.poll(mg, common))
+		},
 	}
 
 	c := &connector{

@@ -78,6 +78,10 @@ func reason(r gate.Reason) string {
 		return v1alpha1.ReasonTargetNotFound
 	case gate.TargetIsSelfReference:
 		return v1alpha1.ReasonTargetIsSelfReference
+	case gate.NotStarted:
+		return v1alpha1.ReasonNotStarted
+	case gate.EndDateReached:
+		return v1alpha1.ReasonEndDateReached
 	case gate.ActivationSucceeded:
 		return v1alpha1.ReasonActivationSucceeded
 	case gate.Orphaned:

@@ -92,7 +92,8 @@ func (c *specChecker) setCondition(ctx context.Context, s *v1alpha1.Subscription
 	}
 	var found []warning.Warning
 	if s.Status.DeactivatedAt == nil {
-		found = slices.Concat(objects.SubscriptionWarnings(s), c.overlaps(ctx, s), objects.MeterWarnings(s, c.offering(ctx, s.Spec.OfferingRef)))
+		o := c.offering(ctx, s.Spec.OfferingRef)
+		found = slices.Concat(objects.SubscriptionWarnings(s), c.overlaps(ctx, s), objects.MeterWarnings(s, o), objects.EndWarnings(s, o))
 	}
 	return warnings.SetCondition(&s.Status.Conditions, s.Generation, found)
 }

@@ -59,6 +59,8 @@ func (f fanout) familyHandler() handler.EventHandler {
 			case was.Active != is.Active || is.Active && was.Root != is.Root:
 				f.familyLists.recordChange(after, !is.Active)
 				f.enqueue(ctx, q, after, f.affected(ctx, after))
+			case datesChanged(before, after):
+				f.enqueue(ctx, q, after, f.affected(ctx, after))
 			case before.Status.Ready != after.Status.Ready || hasEnded(before) != hasEnded(after):
 				f.enqueue(ctx, q, after, f.children(ctx, after))
 			}

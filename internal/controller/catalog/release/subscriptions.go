@@ -208,7 +208,8 @@ func billedBy(sub *billingv1alpha1.Subscription, name string, blocked bool) meta
 	case blocked && ready != nil && ready.Reason == billingv1alpha1.ReasonTargetNotFound:
 		return v1alpha1.False(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionBlocked,
 			name+" cannot activate, because the Release is deployed but not ready; see the condition ImagesVerified")
-	case ready == nil || ready.Status != metav1.ConditionFalse || ready.Reason == billingv1alpha1.ReasonTargetNotFound: // Also for a target that is not ready.
+	case ready == nil || ready.Status != metav1.ConditionFalse || ready.Reason == billingv1alpha1.ReasonNotStarted,
+		ready.Reason == billingv1alpha1.ReasonTargetNotFound: // Also for a target that is not ready.
 		return v1alpha1.False(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionPending, name+" is not active yet")
 	}
 	return v1alpha1.False(v1alpha1.TypeBilled, v1alpha1.ReasonSubscriptionBlocked, fmt.Sprintf("%s cannot activate (%s); see its Ready condition", name, ready.Reason))

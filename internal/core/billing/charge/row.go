@@ -36,6 +36,11 @@ type Details struct {
 	// contains it and it is prorated.
 	ProratedSeconds int64 `json:"proratedSeconds,omitempty"`
 
+	// ClosingSeconds is the time paid for in the last tick, if the row contains it and it is
+	// prorated. PeriodSeconds is the real length of a period with exact proration.
+	ClosingSeconds int64 `json:"closingSeconds,omitempty"`
+	PeriodSeconds  int64 `json:"periodSeconds,omitempty"`
+
 	// CloseOut marks a row that was written in advance by [Calculator.CloseOut].
 	CloseOut bool `json:"closeOut,omitempty"`
 
@@ -49,7 +54,7 @@ type Details struct {
 
 // IsZero reports whether no detail is set.
 func (d Details) IsZero() bool {
-	return d.ProratedSeconds == 0 && !d.CloseOut && d.Used == "" && len(d.Books) == 0
+	return d.ProratedSeconds == 0 && d.PeriodSeconds == 0 && !d.CloseOut && d.Used == "" && len(d.Books) == 0
 }
 
 // A BookShare is the part of a usage row that one PriceBook priced.
@@ -142,7 +147,7 @@ func (c Calculator) feeRow(window, end time.Time, currency string) (Row, error) 
 		Quantity:  new(big.Rat).SetInt64(due.Ticks),
 		UnitPrice: &price,
 		Currency:  currency,
-		Details:   Details{ProratedSeconds: due.ProratedSeconds},
+		Details:   Details{ProratedSeconds: due.ProratedSeconds, ClosingSeconds: due.ClosingSeconds, PeriodSeconds: due.PeriodSeconds},
 	}, nil
 }
 

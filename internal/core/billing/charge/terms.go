@@ -79,6 +79,8 @@ type Calculator struct {
 	fee        *tick.Fee
 	metered    bool
 	hasSources bool
+
+	expected bool // The end of active is not recorded yet.
 }
 
 // NewCalculator returns the calculator for an active period. Measured usage is charged
@@ -92,6 +94,23 @@ func NewCalculator(terms Terms, active tick.ActivePeriod, hasSources bool) Calcu
 	}
 	return c
 }
+
+// Expecting returns the calculator for a Subscription that a date will end. Nothing is charged
+// beyond it, and no hour that it affects becomes final before the deactivation is recorded.
+// finalEnd is the end of the hours that are final already.
+func (c Calculator) Expecting(end, finalEnd time.Time) Calculator {
+	if c.active.Ended() {
+		return c
+	}
+	c.active, c.expected = c.active.Expecting(end, finalEnd), true
+	if c.fee != nil {
+		c.fee = new(c.terms.Fee.Apply(c.active))
+	}
+	return c
+}
+
+// Active returns the period that is charged.
+func (c Calculator) Active() tick.ActivePeriod { return c.active }
 
 // Metered reports whether built-in meters are charged. If so, an hour's charges cannot be
 // finalized before its allocations are.

@@ -88,6 +88,9 @@ func (c Calculator) Final(run Run, window time.Time) bool {
 
 // finalEnd returns the end of the hours that the run can finalize.
 func (c Calculator) finalEnd(run Run) time.Time {
+	if c.expected && c.active.DeactivatedAt.Before(run.Hour) {
+		run.Hour = hour.Of(c.active.DeactivatedAt)
+	}
 	end := run.Hour
 	if c.metered && run.FinalBefore.Before(run.Hour) {
 		end = run.FinalBefore

@@ -7,7 +7,7 @@ var (
 	// The order is part of the API, because the status reports the first failure. The
 	// root ancestor is resolved before the required Offerings are checked, because it
 	// identifies the relatives that can provide them.
-	Activation = Chain{offeringReady, parentReady, rootResolved, requirementsCovered, targetExists}
+	Activation = Chain{offeringReady, parentReady, rootResolved, requirementsCovered, targetExists, withinDates}
 
 	// Deactivation lists the gates whose failure permanently deactivates an active
 	// Subscription. A missing or unready Offering never does.

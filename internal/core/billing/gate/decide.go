@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -64,6 +65,9 @@ type Decision struct {
 	DeactivatedAt *time.Time
 	Root          string
 
+	// Dated is true if DeactivatedAt follows from an end date.
+	Dated bool
+
 	// OfferingUID identifies the Offering to record for the Subscription. If empty,
 	// the existing record is kept.
 	OfferingUID string
@@ -87,7 +91,7 @@ type Decision struct {
 // persisting it. A deletion needs no confirmation, because it is read from the
 // Subscription itself and cannot be undone.
 func (d Decision) Irreversible() bool {
-	return d.Kind == Deactivated || d.ActivatedAt != nil || d.Root != ""
+	return d.Kind == Deactivated || d.Dated || d.ActivatedAt != nil || d.Root != ""
 }
 
 // Decide returns the next lifecycle state of a Subscription.
@@ -109,14 +113,26 @@ func Decide(in Input) Decision {
 func decidePending(in Input, now time.Time) Decision {
 	verdict, err := Activation.First(in)
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID()}
-	if !verdict.Passes() {
+	if !verdict.Passes() && !startedMeanwhile(in) {
 		d.Kind, d.Reason, d.Message, d.Retry = Blocked, verdict.Reason, verdict.Message, err
 		d.Cycle = parentCycle(in, verdict)
+		if awaitsStart(in, err) {
+			d.Message += "; " + startsAt + in.Self.StartsAt.Format(time.RFC3339)
+		}
 		return d
 	}
-	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, in.Self.startAt(now)
+	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, cmp.Or(in.dueStart(), in.Self.startAt(now))
 	if in.overrideDenied() {
 		d.Message = overrideDeniedMessage
+	}
+
+	// After a late start, the parent or the Subscription itself may have ended already.
+	in.Self.ActivatedAt = d.ActivatedAt
+	d.Root = rootToRecord(in)
+	if !in.dueEnd().IsZero() {
+		end := in.endDateVerdict()
+		d.Kind, d.Reason, d.Message = Deactivated, end.Reason, end.Message
+		in.deactivate(&d, now)
 	}
 	return d
 }
@@ -128,11 +144,16 @@ func decideActive(in Input, now time.Time) Decision {
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID(), Replaced: offeringReplaced(in)}
 
 	end, readErr := Deactivation.Any(in)
-	if !end.Passes() && !in.deferredByRestore(end) {
-		d.Kind, d.Reason, d.Message, d.DeactivatedAt = Deactivated, end.Reason, end.Message, in.Self.endAt(now)
+	ends := !end.Passes() && !in.deferredByRestore(end)
+	if (ends || reached(in.Self.EndsAt, now)) && in.TimelineErr == nil {
+		if !in.dueEnd().IsZero() {
+			end = in.endDateVerdict()
+		}
+		d.Kind, d.Reason, d.Message = Deactivated, end.Reason, end.Message
+		in.deactivate(&d, now)
 		return d
 	}
-	d.Retry = readErr
+	d.Retry = cmp.Or(readErr, in.TimelineErr)
 	if _, err := in.root(); err != nil {
 		d.RootErr, d.Retry = err, err
 	}
@@ -175,8 +196,8 @@ func decideDeleted(in Input, now time.Time) Decision {
 	if now.Before(in.MinPeriodsEnd) {
 		d.Waiting += heldUntil + in.MinPeriodsEnd.UTC().Format(time.RFC3339) + " or later"
 	}
-	if in.Self.DeactivatedAt == nil {
-		d.DeactivatedAt = in.Self.endAt(now)
+	if d.Retry = in.TimelineErr; in.Self.DeactivatedAt == nil && d.Retry == nil {
+		in.deactivate(&d, now)
 	}
 	return d
 }

@@ -1,11 +1,11 @@
 // Package gate decides when a Subscription is activated and deactivated.
 //
-// Every reconcile evaluates four preconditions, called gates, in order: the
+// Every reconcile evaluates five preconditions, called gates, in order: the
 // Offering is ready, the parent is ready, relatives subscribe to all required
-// Offerings (coverage), and the target exists. The Subscription is activated, and
-// billing starts, when all of them first pass. It is permanently deactivated when
-// its parent is deactivated, its coverage is lost or its target is deleted. Other
-// failures are reported but do not stop billing.
+// Offerings (coverage), the target exists, and the start date is reached. The
+// Subscription is activated, and billing starts, when all of them first pass. It is
+// permanently deactivated at its end date, or when its parent is deactivated, its coverage
+// is lost or its target is deleted. Other failures are reported but do not stop billing.
 //
 // [Decide] is a pure function of its [Input], which includes the time. A [Read]
 // distinguishes a missing object from a failed read, and a failed read never

@@ -146,7 +146,9 @@ func requirementsCovered(in Input) (Verdict, error) {
 		return Verdict{}, fmt.Errorf("cannot list the family of subscription %s: %w", in.Self.Key, err)
 	}
 
-	required := slices.DeleteFunc(slices.Clone(terms.Requires), func(k ref.Key) bool { return slices.Contains(in.RestoredCoverage, k) })
+	required := slices.DeleteFunc(slices.Clone(terms.Requires), func(k ref.Key) bool {
+		return slices.Contains(in.RestoredCoverage, k) || in.Self.Active() && slices.Contains(in.Timeline.Succeeded, k)
+	})
 	offering, uncovered := members.Uncovered(in.Self.Member(), required)
 	if !uncovered {
 		return Verdict{}, nil

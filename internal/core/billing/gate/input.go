@@ -6,6 +6,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
+	"github.com/provider-finops/provider-finops/internal/core/billing/timeline"
 )
 
 // Input is the state that [Decide] evaluates.
@@ -50,6 +51,11 @@ type Input struct {
 
 	// Target is ignored if Self has no target.
 	Target Read[TargetState]
+
+	// Timeline is what the dates of the family mean for Self. While TimelineErr is set,
+	// nothing is activated or deactivated.
+	Timeline    timeline.Outcome
+	TimelineErr error
 
 	// NoCollector is true if the cluster is confirmed to have no CostJob that releases
 	// deleted Subscriptions, that is, removes their finalizer.
@@ -110,6 +116,17 @@ type Subscription struct {
 
 	// TargetGate is empty if the target only has to exist.
 	TargetGate TargetGate
+
+	// StartsAt and EndsAt are zero if unset.
+	StartsAt, EndsAt time.Time
+
+	// LastReason is the reason of the Ready condition, or empty before the first decision.
+	// AwaitedStart is the start date that its message names, or zero.
+	LastReason   Reason
+	AwaitedStart time.Time
+
+	// Orphaned is true if an earlier decision kept it active without its parent.
+	Orphaned bool
 
 	// Deleting is true if the object has a deletion timestamp.
 	Deleting bool

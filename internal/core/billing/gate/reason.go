@@ -14,6 +14,8 @@ const (
 	CompatibilityRequirementNotMet Reason = "CompatibilityRequirementNotMet" // Also a deactivation reason.
 	TargetNotFound                 Reason = "TargetNotFound"                 // Also a deactivation reason.
 	TargetIsSelfReference          Reason = "TargetIsSelfReference"
+	NotStarted                     Reason = "NotStarted"
+	EndDateReached                 Reason = "EndDateReached" // Also a deactivation reason.
 
 	// ValidationError means that a gate could not be evaluated or the target is
 	// forbidden.

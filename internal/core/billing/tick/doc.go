@@ -18,8 +18,10 @@
 //     neither overlap nor leave gaps, so the parts of a span add up to its total.
 //   - A deactivated Subscription is charged up to its snap: the first boundary at
 //     or after the deactivation. The closing tick is charged in full.
+//   - Exact terms prorate both the opening and the closing tick by the real length
+//     of their periods. The closing tick is still due at the snap.
 //   - minPeriods counts boundaries since the activation. It delays the removal of
-//     a deleted Subscription and does not affect amounts.
+//     a deleted Subscription and, if it is billed, is the earliest snap.
 //
 // All calculations take constant time. Times are UTC and truncated to seconds,
 // counts and lengths are int64, products have arbitrary precision, and the result

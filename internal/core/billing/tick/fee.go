@@ -3,6 +3,7 @@ package tick
 import (
 	"fmt"
 	"math/big"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -14,6 +15,27 @@ type Terms struct {
 	Period      Period
 	PriceMicros money.Micros
 	MinPeriods  int64 // Ticks before a deleted Subscription can be removed; zero if unset.
+
+	// Exact prorates the opening and the closing tick by the real length of their periods.
+	Exact bool
+
+	// BillMinPeriods charges MinPeriods ticks even if the Subscription ends earlier.
+	BillMinPeriods bool
+}
+
+// maxBilledPeriods keeps the end of the longest billed term within an int64 of seconds.
+const maxBilledPeriods = 100_000
+
+// With validates and adds the optional fields proration and billMinPeriods.
+func (t Terms) With(proration string, billMinPeriods bool) (Terms, error) {
+	t.Exact, t.BillMinPeriods = proration == "Exact", billMinPeriods
+	if proration != "" && !t.Exact {
+		return Terms{}, fmt.Errorf("cannot use proration %.60q: want Exact, or none", proration)
+	}
+	if billMinPeriods && (t.MinPeriods < 1 || t.MinPeriods > maxBilledPeriods) {
+		return Terms{}, fmt.Errorf("cannot use billMinPeriods: want a minPeriods from 1 to %d", maxBilledPeriods)
+	}
+	return t, nil
 }
 
 // ParseTerms validates the fields of a fee. The error names the invalid field.
@@ -41,19 +63,35 @@ type ActivePeriod struct {
 // Ended reports whether the Subscription is deactivated.
 func (p ActivePeriod) Ended() bool { return !p.DeactivatedAt.IsZero() }
 
+// Expecting returns the period with an end that is not recorded yet, moved to notBefore if
+// that is later. It changes nothing if end is zero or the period has ended.
+func (p ActivePeriod) Expecting(end, notBefore time.Time) ActivePeriod {
+	if !end.IsZero() && !p.Ended() {
+		p.DeactivatedAt = slices.MaxFunc([]time.Time{end, notBefore, p.ActivatedAt}, time.Time.Compare)
+	}
+	return p
+}
+
 // A Fee computes the fee of one Subscription for any span of time.
 type Fee struct {
 	terms Terms
 	grid  grid
 	ended bool
 	snap  int64
+	end   int64 // Of the time that is paid for. It is before snap only if the terms are Exact.
 }
 
 // Apply returns the Fee for an active period.
 func (t Terms) Apply(active ActivePeriod) Fee {
 	f := Fee{terms: t, grid: grid{period: t.Period, activated: active.ActivatedAt.Unix()}, ended: active.Ended()}
 	if f.ended {
-		f.snap = f.grid.snap(active.DeactivatedAt.Unix())
+		f.end = max(active.DeactivatedAt.Unix(), f.grid.activated)
+		if t.BillMinPeriods {
+			f.end = max(f.end, f.grid.boundary(t.MinPeriods))
+		}
+		if f.snap = f.grid.snap(f.end); !t.Exact {
+			f.end = f.snap
+		}
 	}
 	return f
 }
@@ -65,14 +103,17 @@ func (f Fee) Ticks(t time.Time) int64 { return f.grid.ticks(t.Unix()) }
 // Boundary returns the nth tick boundary, n >= 1.
 func (f Fee) Boundary(n int64) time.Time { return time.Unix(f.grid.boundary(n), 0).UTC() }
 
-// Snap returns the first boundary at or after the deactivation, where billing
-// stops. It returns false while the Subscription is active.
+// Snap returns the last boundary that is charged: the first at or after the deactivation, or
+// the end of a billed minimum term. It returns false while the Subscription is active.
 func (f Fee) Snap() (time.Time, bool) {
 	if !f.ended {
 		return time.Time{}, false
 	}
 	return time.Unix(f.snap, 0).UTC(), true
 }
+
+// PaidUntil returns the end of the time that an ended Subscription pays for.
+func (f Fee) PaidUntil() time.Time { return time.Unix(f.end, 0).UTC() }
 
 // MinPeriodsPassed reports whether at least MinPeriods ticks have passed at t.
 func (f Fee) MinPeriodsPassed(t time.Time) bool { return f.Ticks(t) >= f.terms.MinPeriods }
@@ -89,7 +130,14 @@ func (f Fee) Accrued(t time.Time) (money.Micros, time.Time, error) {
 	if err != nil || t.Unix() <= start {
 		return 0, due, err
 	}
-	accrued, err := money.FloorDiv(whole.Times(t.Unix()-start), big.NewInt(due.Unix()-start))
+	end := due.Unix()
+	if f.ended {
+		end = min(end, f.end)
+	}
+	if t.Unix() >= end {
+		return whole, due, nil
+	}
+	accrued, err := money.FloorDiv(whole.Times(t.Unix()-start), big.NewInt(end-start))
 	return accrued, due, err
 }
 
@@ -101,6 +149,10 @@ type Due struct {
 	// ProratedSeconds is the length of the opening tick if the span contains a
 	// prorated one, and zero otherwise.
 	ProratedSeconds int64
+
+	// ClosingSeconds is the time paid for if the span contains a prorated closing tick.
+	// PeriodSeconds is the real length of the period that Exact terms prorate in the span.
+	ClosingSeconds, PeriodSeconds int64
 }
 
 // Amount returns the fee for (start, end]: one price per boundary up to
@@ -123,7 +175,9 @@ func (f Fee) Due(start, end time.Time) (Due, error) {
 
 	due := Due{Ticks: f.grid.ticks(to) - f.grid.ticks(from)}
 	total := f.terms.PriceMicros.Times(due.Ticks)
-	if first := f.grid.first(); from < first && first <= to {
+	if f.terms.Exact && due.Ticks > 0 {
+		f.prorateExactly(&due, total, from, to)
+	} else if first := f.grid.first(); from < first && first <= to {
 		opening, err := f.opening()
 		if err != nil {
 			return Due{}, err
@@ -140,6 +194,24 @@ func (f Fee) Due(start, end time.Time) (Due, error) {
 	}
 	due.Amount = amount
 	return due, nil
+}
+
+// prorateExactly reduces total to the time paid for in the first and the last tick of (from, to].
+func (f Fee) prorateExactly(due *Due, total *big.Int, from, to int64) {
+	for _, n := range slices.Compact([]int64{f.grid.ticks(from) + 1, f.grid.ticks(to)}) {
+		start, end := f.grid.start(n), f.grid.boundary(n)
+		first, last := max(start, f.grid.activated), end
+		if f.ended && f.end < end {
+			last, due.ClosingSeconds = f.end, f.end-first
+		} else if first > start {
+			due.ProratedSeconds = end - first
+		}
+		if last-first < end-start {
+			due.PeriodSeconds = end - start
+			part := f.terms.PriceMicros.Times(last - first)
+			total.Add(total, part.Quo(part, big.NewInt(end-start))).Sub(total, f.terms.PriceMicros.Times(1))
+		}
+	}
 }
 
 // opening returns the prorated price of the opening tick. It is capped at the

@@ -22,13 +22,17 @@ func (g grid) ticks(t int64) int64 {
 	return 1 + (t-first)/g.period.seconds
 }
 
-// boundary returns the nth boundary, n >= 1.
+// boundary returns the nth boundary, n >= 0.
 func (g grid) boundary(n int64) int64 {
 	if g.period.alignment == MonthBoundary {
 		return startOfMonth(monthOf(g.activated) + n*g.period.count)
 	}
 	return g.first() + (n-1)*g.period.seconds
 }
+
+// start returns the start of the whole period that ends at the nth boundary. For the first,
+// that may be before the activation.
+func (g grid) start(n int64) int64 { return g.boundary(n - 1) }
 
 // first returns the first boundary. It is strictly after the activation, even if
 // the activation is aligned.

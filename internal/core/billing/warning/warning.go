@@ -20,6 +20,7 @@ const (
 	ReasonNoUsageSources           Reason = "NoUsageSources"
 	ReasonUsageSourcesChanged      Reason = "UsageSourcesChanged"
 	ReasonTargetChanged            Reason = "TargetChanged"
+	ReasonFeeBeyondEndDate         Reason = "FeeBeyondEndDate"
 	ReasonShortFeePeriod           Reason = "ShortFeePeriod"
 	ReasonTinyAmount               Reason = "TinyAmount"
 	ReasonLargeDiscount            Reason = "LargeDiscount"

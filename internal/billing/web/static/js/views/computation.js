@@ -30,6 +30,9 @@ export function computation({ meter, steps, ...charge }) {
       Margin: absoluteMicros ? `Rate + ${exact(BigInt(absoluteMicros))}` : typeof factorMilli === 'number' && `Rate × ${(factorMilli / 1000).toFixed(3)}`,
     }),
     !!fee?.proratedSeconds && h('p', {}, `The first period is prorated to the ${count(fee.proratedSeconds, 'second')} since activation.`),
+    !!fee?.periodSeconds && !fee.proratedSeconds && h('p', {}, `The last period is prorated to the ${count(fee.closingSeconds ?? 0, 'second')} until deactivation.`),
+    !!fee?.periodSeconds && h('p', {}, `The whole period has ${count(fee.periodSeconds, 'second')}.`),
+    !!fee?.minPeriods && h('p', {}, `The minimum term of ${count(fee.minPeriods, 'period')} is charged even after deactivation.`),
     fee?.closeOut && h('p', {}, 'This last period was charged in advance, after the Subscription was deleted.'),
     usage && workloads(usage),
     steps && !steps.reproduced &&
