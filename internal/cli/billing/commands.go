@@ -16,6 +16,7 @@ func commands(o *options) []*cobra.Command {
 		newExplainCommand(o),
 		newWhatIfCommand(o),
 		newMeterCommand(o),
+		newChangePlanCommand(o),
 
 		// Month end.
 		newVerifyCommand(o),
