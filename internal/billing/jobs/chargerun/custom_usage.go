@@ -32,7 +32,7 @@ func (s *subscriptionState) hasCustomUsage() bool {
 }
 
 func (s *subscriptionState) customSubscription(hours postgres.Hours) postgres.CustomSubscription {
-	return postgres.CustomSubscription{UID: s.uid, VersionID: s.versionID, Active: s.period, Hours: hours, Meters: s.calculator.Custom()}
+	return postgres.CustomSubscription{UID: s.uid, VersionID: s.versionID, Active: s.calculator.Active(), Hours: hours, Meters: s.calculator.Custom()}
 }
 
 // openCustomUsage opens the stream of a batch, and returns it with the Subscriptions in it.
