@@ -24,6 +24,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/growth"
 	"github.com/provider-finops/provider-finops/test/bench/impact"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
+	"github.com/provider-finops/provider-finops/test/bench/meters"
 	"github.com/provider-finops/provider-finops/test/bench/resolver"
 	"github.com/provider-finops/provider-finops/test/bench/upgrade"
 )
@@ -32,6 +33,7 @@ import (
 func goals() []bench.Goal {
 	return slices.Concat[[]bench.Goal](
 		collect.Goals(),
+		meters.Goals(),
 		charging.Goals(),
 		lifecycle.Goals(),
 		lifecycle.StatusSize(),
