@@ -119,8 +119,10 @@ func (c *Client) Each(ctx context.Context, q Query, visit func(*series.Series) e
 		return d.visitErr
 	case ctx.Err() != nil && err != nil:
 		return c.unavailable(context.Cause(ctx))
+	case strings.Contains(d.errorText, "too many samples"):
+		return fmt.Errorf("%w: %s; narrow it, or raise Prometheus's --query.max-samples", ErrQuery, quote(d.errorText))
 	case d.errorType == "bad_data" || d.errorType == "execution":
-		return fmt.Errorf("%w: %s", ErrQuery, quote(d.errorText))
+		return fmt.Errorf("%w: %s; correct it", ErrQuery, quote(d.errorText))
 	case d.errorText != "":
 		return c.unavailable(fmt.Errorf("status %d: %s", response.StatusCode, quote(d.errorText)))
 	case response.StatusCode != http.StatusOK:
@@ -130,7 +132,7 @@ func (c *Client) Each(ctx context.Context, q Query, visit func(*series.Series) e
 	case err != nil:
 		return c.unavailable(fmt.Errorf("the response is no query result: %s; it begins %.100q", quote(err.Error()), c.redact(d.body.snippet(), token)))
 	case d.warning != "":
-		return fmt.Errorf("%w: Prometheus warns %s", ErrPartial, quote(d.warning))
+		return fmt.Errorf("%w: Prometheus warns %s; check its stores and the query", ErrPartial, quote(d.warning))
 	}
 	return nil
 }

@@ -56,6 +56,7 @@ func TestResponses(t *testing.T) {
 		"Warning":    {200, matrix(one, `,"warnings":["store down"]`), "store down", prometheus.ErrPartial},
 		"IsPartial":  {200, matrix(one, `,"isPartial":true`), "isPartial", prometheus.ErrPartial},
 		"Syntax":     {400, `{"status":"error","errorType":"bad_data","error":"1:3: parse error"}`, "1:3: parse error", prometheus.ErrQuery},
+		"Samples":    {422, `{"status":"error","errorType":"execution","error":"would load too many samples"}`, "--query.max-samples", prometheus.ErrQuery},
 		"Histogram":  {200, matrix(`{"metric":{},"histograms":[]}`, ""), "histogram_sum", prometheus.ErrQuery},
 		"Timeout":    {503, `{"status":"error","errorType":"timeout","error":"timed out"}`, "timed out", prometheus.ErrUnavailable},
 		"Truncated":  {200, matrix(one, "")[:90], "no query result", prometheus.ErrUnavailable},

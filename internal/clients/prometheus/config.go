@@ -14,8 +14,8 @@ import (
 // The environment variables of a [Config]. The URL, the token and the headers are secrets.
 const (
 	URLVariable       = "PROMETHEUS_URL"
-	TokenVariable     = "PROMETHEUS_BEARER_TOKEN"      //nolint:gosec // The name of a variable.
-	TokenFileVariable = "PROMETHEUS_BEARER_TOKEN_FILE" //nolint:gosec // As above.
+	TokenVariable     = "PROMETHEUS_BEARER_TOKEN"
+	TokenFileVariable = "PROMETHEUS_BEARER_TOKEN_FILE"
 	CAFileVariable    = "PROMETHEUS_CA_FILE"
 	HeadersVariable   = "PROMETHEUS_HEADERS"
 )

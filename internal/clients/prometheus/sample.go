@@ -58,5 +58,5 @@ func addSample(s *series.Series, at int64, text string) error {
 	} else {
 		s.Samples = append(s.Samples, series.Sample{At: at, Value: value})
 	}
-	return nil //nolint:nilerr // The caller decides whether an invalid sample matters.
+	return nil
 }

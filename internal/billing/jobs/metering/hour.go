@@ -39,7 +39,7 @@ func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error
 
 	after, failure := m.measure(ctx, h, rows)
 	if failure != nil {
-		return failure, nil //nolint:nilerr // See above.
+		return failure, nil
 	}
 	switch {
 	case after.Doubt != "" && before.SameSource && after.Samples < before.Samples:

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -138,6 +139,10 @@ func testDoubt(f *fixture, server *promtest.Server) {
 
 func testBadMeters(f *fixture, server *promtest.Server) {
 	server.Load(f, constant("spoilt", "0s", "9m", 1), constant("spoilt", "10m", "10m", math.NaN()), constant("spoilt", "11m", "2h", 1))
+	for n := range meter.MaxClasses + 1 {
+		server.Load(f, constant("sizes", "1m", "1m", 1, "size", strconv.Itoa(n)))
+	}
+	f.meter("classes", v1alpha1.PrometheusSource{Type: v1alpha1.MetricTypeGauge, Query: "sizes", ClassLabel: "size"})
 	f.meter("good", gauge("one"))
 	f.meter("nan", gauge("spoilt"))
 	f.meter("infinite", gauge("one / 0"))
@@ -146,8 +151,9 @@ func testBadMeters(f *fixture, server *promtest.Server) {
 	f.meter("health", v1alpha1.PrometheusSource{Type: v1alpha1.MetricTypeGauge, Query: "one", HealthQuery: "up{"})
 	syntax := f.meter("syntax", gauge("sum(one"))
 	f.fail("2h", "has the value NaN at 2026-04-01T00:10:00Z", "has the value +Inf", "has the value -1", "must be a series selector",
-		"spec.prometheus.healthQuery: the query was rejected", `meter "syntax": cannot collect 2 hours`, "unclosed left parenthesis")
-	f.wantEvents(slices.Repeat([]string{"Warning MeterFailed"}, 6)...)
+		"spec.prometheus.healthQuery: the query was rejected", `meter "syntax": cannot collect 2 hours`, "unclosed left parenthesis",
+		`meter "classes": cannot collect hour 2026-04-01T00:00:00Z: spec.prometheus.query: limit exceeded: label size has more than 200 values; choose`)
+	f.wantEvents(slices.Repeat([]string{"Warning MeterFailed"}, 7)...)
 	f.wantHours("good", "0 final 1", "1 final 1", "2 open")
 	f.wantHours("nan", "0 failed", "1 final 1", "2 open")
 

@@ -77,7 +77,7 @@ func (k Key) String() string {
 	return strings.TrimSuffix(cmp.Or(k.Namespace, "(no namespace)")+"/"+cmp.Or(k.Pod, k.Controller), "/")
 }
 
-func (k *Key) compare(o *Key) int {
+func compareKeys(k, o *Key) int {
 	if k == o {
 		return 0
 	}
@@ -115,7 +115,7 @@ func (t *table) intern(k Key) *Key {
 // rows calls add for each item in the order of the keys, and yield after the last item of a
 // key unless its total is zero. Items with one key keep their order.
 func rows[T any](t *table, items []T, key func(T) *Key, add func(T, *Row) error, yield func(*Row) error) (Summary, error) {
-	slices.SortStableFunc(items, func(a, b T) int { return key(a).compare(key(b)) })
+	slices.SortStableFunc(items, func(a, b T) int { return compareKeys(key(a), key(b)) })
 	var row Row
 	for i, item := range items {
 		if err := add(item, &row); err != nil {

@@ -60,6 +60,7 @@ func TestLimits(t *testing.T) {
 		"GaugeClasses":   {series.NewGauges(d, wholeHour(0), &memorySpool{}).Add, "class", meter.MaxClasses},
 		"CounterSeries":  {counters().Add, "id", meter.MaxSeries},
 		"CounterClasses": {counters().Add, "class", meter.MaxClasses},
+		"StartTimes":     {counters().AddStart, "copy", series.MaxStarts},
 		"Copies":         {counters().Add, "copy", 100},
 	}
 	for name, tc := range cases {
