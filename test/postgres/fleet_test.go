@@ -198,6 +198,25 @@ func TestFleet(t *testing.T) {
 		}
 	})
 
+	// A charge of 10 with a discount of 10% is 3 short of the minimum.
+	t.Run("the export of an account that one cluster has", func(t *testing.T) {
+		db := billingtest.AddCluster(t, us.db, "us-3", "e")
+		db.Account(billingtest.Account{Name: "initech", Terms: `"discounts": [{"id": "deal", "percent": "10"}], "minimum": {"amount": "12", "currency": "EUR"}`})
+		db.Charge(db.Subscription(billingtest.Subscription{Namespace: "initech", Name: "web", NamespaceLabels: billingtest.Tenant("initech")}),
+			billingtest.Charge{Hour: billingtest.At("2027-01-10"), Meter: "cpuHour", Micros: 10e6})
+		plugin(t, 0, us.db.DSN, "us-3", "close --period 2027-01 --allow HoursMissing")
+		const command = "export --period 2027-01 --account initech"
+		file := run(0, command+" --fleet")
+		if diff := cmp.Diff(plugin(t, 0, us.db.DSN, "us-3", command), file); diff != "" {
+			t.Errorf("-cluster, +fleet:\n%s", diff)
+		}
+		wantText(t, "\n,9.000000,us-3/billingaccounts/initech/", file)
+		wantText(t, "\n,3.000000,us-3/billingaccounts/initech/", file)
+		wantText(t, `BillingAccount "initech" not found`, run(1, command+" --fleet=us-1"))
+		wantText(t, "select no namespaces", run(2, command+" --fleet -n initech"))
+		wantText(t, "invalid --account", run(2, "export --period 2027-01 --fleet --account="))
+	})
+
 	t.Run("nothing counts twice", func(t *testing.T) {
 		define("copy", us)
 		run(0, "fleet add copy")

@@ -101,6 +101,9 @@ func (c *Client) Export(ctx context.Context, q export.Request, w io.Writer) (int
 		"period": {q.Month.String()}, "format": {string(q.Format)}, "granularity": {string(q.Granularity)},
 		"focus-version": {string(q.Version)}, "include-provisional": {strconv.FormatBool(q.IncludeProvisional)},
 	}
+	if q.Account != "" {
+		values.Set("account", q.Account)
+	}
 	return UnknownRows, c.get(ctx, Exports, values, func(body io.Reader) error {
 		_, err := io.Copy(w, body)
 		return err

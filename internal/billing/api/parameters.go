@@ -125,6 +125,13 @@ func oneOf[T ~string](allowed ...T) func(string) (T, error) {
 	}
 }
 
+func parseAccount(text string) (string, error) {
+	if text == "" {
+		return "", fmt.Errorf("invalid value %q: use the name of a BillingAccount, such as acme", text)
+	}
+	return text, nil
+}
+
 func parseSubscription(text string) (string, error) {
 	_, err := bill.ParseReference(text)
 	return text, err

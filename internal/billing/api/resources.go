@@ -172,6 +172,7 @@ func parseExport(p *parameters) responder {
 		Granularity:        optional(p, "granularity", focus.Day, oneOf(focus.Granularities()...)),
 		Version:            optional(p, "focus-version", focus.V12, oneOf(focus.Versions()...)),
 		IncludeProvisional: p.isTrue("include-provisional"),
+		Account:            optional(p, "account", "", parseAccount),
 	}
 	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		w.Header().Set("Content-Type", exportTypes[q.Format])

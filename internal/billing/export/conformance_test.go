@@ -37,7 +37,14 @@ func samples(t *testing.T) map[string]sample {
 	h.add(march)
 	custom := customMeters(t)
 	closeMonth(t, custom, statements.CloseRequest{})
-	return map[string]sample{"custom": {custom, january}, "released": {released, january}, "closed": {h.db, february}, "open": {h.db, march}, "empty": {h.db, billingtest.Period("2026-12")}}
+	c := newContracts(t)
+	closeMonth(t, c.DB, statements.CloseRequest{})
+	c.addFebruary()
+	closeMonth(t, c.DB, statements.CloseRequest{Month: february})
+	return map[string]sample{
+		"custom": {custom, january}, "released": {released, january}, "closed": {h.db, february}, "open": {h.db, march},
+		"empty": {h.db, billingtest.Period("2026-12")}, "contracts": {c.DB, january}, "contracts settled again": {c.DB, february},
+	}
 }
 
 // readRules reads the rules from $CORPUS or its subdirectory focus.
@@ -75,7 +82,7 @@ func TestConformanceFOCUSRules(t *testing.T) {
 			}
 		}
 		kinds := project(rows, "ChargeCategory", "ChargeClass", "ChargeFrequency")
-		for _, want := range []string{"Usage|Correction|Usage-Based", "Usage|Correction|One-Time", "Purchase||Recurring", "Credit||One-Time", "Adjustment||One-Time"} {
+		for _, want := range []string{"Usage|Correction|Usage-Based", "Usage|Correction|One-Time", "Purchase||Recurring", "Usage||One-Time", "Credit||One-Time", "Adjustment||One-Time"} {
 			if !slices.Contains(kinds, want) {
 				t.Errorf("the samples have no row of kind %s", want)
 			}

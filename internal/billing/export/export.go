@@ -33,6 +33,10 @@ type Request struct {
 
 	// IncludeProvisional adds charges that may still change. A closed month has none.
 	IncludeProvisional bool
+
+	// Account, if set, limits the export to what is billed to the BillingAccount of this name.
+	// The scope must then be the whole cluster.
+	Account string
 }
 
 // Validate returns a *bill.InputError for each invalid field.
@@ -60,11 +64,11 @@ type encoder interface {
 }
 
 // Write exports the charges and adjustments on the month's statements, within the
-// snapshot's scope. For an open month it exports those that closing would bill. It
-// returns the number of rows.
+// snapshot's scope. For an open month it exports those that closing would bill, without
+// what the close itself computes. It returns the number of rows.
 //
-// Nothing is written before a *bill.InputError or *bill.RefusalError. After any
-// other error the output is incomplete.
+// Nothing is written before a *bill.InputError, a *bill.RefusalError or report.ErrNotFound.
+// After any other error the output is incomplete.
 func Write(ctx context.Context, snap *report.Snapshot, q Request, w io.Writer) (rows int, err error) {
 	file, err := NewFile(q, w)
 	if err != nil {
@@ -81,6 +85,7 @@ type File struct {
 	request Request
 	out     encoder
 	rows    int
+	found   bool // Whether any cluster has the request's account.
 }
 
 // NewFile returns an empty File, or the errors of q.Validate.
@@ -97,13 +102,36 @@ func NewFile(q Request, w io.Writer) (*File, error) {
 // Append adds the rows of the snapshot's cluster. It adds none before a *bill.RefusalError.
 func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
 	q := f.request
-	selected, err := selectMonth(ctx, snap, q.Month)
+	var accountUID string
+	if q.Account != "" {
+		if !snap.Scope.All() {
+			return bill.Invalidf("an account has all of its namespaces: select no namespaces with it")
+		}
+		account, err := snap.Account(ctx, q.Account)
+		if errors.Is(err, report.ErrNotFound) {
+			return nil // Another cluster may have it.
+		}
+		if err != nil {
+			return f.wrap(err)
+		}
+		accountUID, f.found = account.UID, true
+	}
+	selected, err := selectMonth(ctx, snap, q.Month, accountUID)
 	if err != nil {
 		return err
 	}
-	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.From)
-	return f.wrap(readResources(ctx, snap, q, selected, func(r *resource) error {
-		entries, err := r.entries(selected, q.Granularity)
+	return f.wrap(f.write(ctx, snap, selected))
+}
+
+func (f *File) write(ctx context.Context, snap *report.Snapshot, selected *selection) error {
+	q := f.request
+	ofAccounts, err := readAccountRecords(ctx, snap, q.Month, selected)
+	if err != nil {
+		return err
+	}
+	dataset, lines := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.From), newLedger(selected, ofAccounts.lines)
+	encode := func(r *resource) error {
+		entries, err := r.entries(selected, q.Granularity, lines)
 		if err != nil {
 			return err
 		}
@@ -114,11 +142,21 @@ func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
 			f.rows++
 		}
 		return nil
-	}))
+	}
+	if err := readResources(ctx, snap, q, selected, encode); err != nil {
+		return err
+	}
+	return encode(ofAccounts)
 }
 
-// Finish completes the file and returns its number of rows.
-func (f *File) Finish() (int, error) { return f.rows, f.wrap(f.out.finish()) }
+// Finish completes the file and returns its number of rows. It writes nothing and returns
+// report.ErrNotFound if no cluster had the request's account.
+func (f *File) Finish() (int, error) {
+	if f.request.Account != "" && !f.found {
+		return 0, fmt.Errorf("BillingAccount %q %w", f.request.Account, report.ErrNotFound)
+	}
+	return f.rows, f.wrap(f.out.finish())
+}
 
 func (f *File) wrap(err error) error {
 	if err != nil {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -13,7 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// A line is one item of a statement, the invoice of a namespace for a closed month.
+// A line is one item of a statement, the invoice of an account for a closed month.
 // Exact and Rounded are its amount before and after rounding to the currency's minor
 // unit.
 type line struct {
@@ -24,55 +26,102 @@ type line struct {
 	Kind       string       `json:"kind"`
 	Meter      meter.Name   `json:"meter"`
 	Adjustment string       `json:"adjustment"`
+	Term       string       `json:"term"`
 	Exact      money.Micros `json:"exact"`
 	Rounded    money.Micros `json:"amount"`
 }
 
-// A lineKey identifies a line among those of one Subscription.
+// A lineKey identifies a line among those of one Subscription, or among those without one.
 type lineKey struct {
-	month                      time.Time
-	meter                      meter.Name
-	currency, kind, adjustment string
+	month                                     time.Time
+	meter                                     meter.Name
+	account, currency, kind, adjustment, term string
 }
 
-// matchLines assigns the entries to their statement lines and adds the lines'
-// rounding differences. It fails unless the entries add up to every line.
-func (r *resource) matchLines(s *selection, e *focus.Entries) error {
+// lineSums hold the position of each line, and by how much the entries seen so far exceed it.
+type lineSums struct {
+	positions   map[lineKey]int
+	differences map[lineKey]money.Micros
+}
+
+// A ledger compares the entries with the lines of the statements.
+type ledger struct {
+	*selection
+
+	shared lineSums // The lines without a Subscription. A discount's entries belong to several.
+}
+
+// newLedger takes the lines without a Subscription.
+func newLedger(s *selection, shared []*line) *ledger {
+	return &ledger{selection: s, shared: s.sums(shared)}
+}
+
+func (s *selection) sums(lines []*line) lineSums {
+	sums := lineSums{map[lineKey]int{}, map[lineKey]money.Micros{}}
+	for _, l := range lines {
+		a := s.accounts[l.Serial]
+		key := lineKey{l.Period.UTC(), l.Meter, a.uid, a.currency, l.Kind, l.Adjustment, l.Term}
+		sums.positions[key] = l.Position
+		sums.differences[key] -= l.Exact
+	}
+	return sums
+}
+
+// match assigns the entries to their statement lines and adds the lines' rounding differences.
+// It fails unless the entries add up to every line of the resource. The resource without a uid
+// must be the last.
+func (l *ledger) match(r *resource, e *focus.Entries) error {
+	own, subject := l.shared, "the BillingAccounts"
+	if r.uid != uuid.Nil {
+		own, subject = l.sums(r.lines), "Subscription "+r.uid.String()
+	}
+	for i := range e.Charges {
+		l.assign(own, &e.Charges[i].Entry, lineKey{kind: string(statement.Charge), meter: e.Charges[i].Meter})
+	}
+	for i := range e.Adjustments {
+		if a := &e.Adjustments[i]; statement.Kind(a.Kind).PerAccount() {
+			l.assign(l.shared, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, term: a.TermID})
+		} else {
+			l.assign(own, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, meter: a.Meter})
+		}
+	}
+	e.Roundings = l.roundings(r)
+	for key, difference := range own.differences {
+		if difference != 0 {
+			what := cmp.Or(key.adjustment, string(key.meter))
+			if a := l.billing.byUID[key.account]; a != nil && r.uid == uuid.Nil {
+				subject, what = "BillingAccount "+a.Name, key.kind
+			}
+			return fmt.Errorf(`the stored entries of %s differ from its statement by %s %s (%s, %s); run "provider-finops verify"`,
+				subject, bill.Micros(difference).Decimal(), key.currency, bill.MonthOf(key.month), what)
+		}
+	}
+	return nil
+}
+
+// assign completes the key from the entry. Usage that costs nothing has no line, and its
+// account may have no statement.
+func (l *ledger) assign(sums lineSums, e *focus.Entry, key lineKey) {
+	if l.scoped && e.Account != nil { // Even the position of a line tells something about the others.
+		return
+	}
+	a := accountOf(e)
+	key.month, key.account, key.currency = bill.MonthOf(e.Start).From, a.uid, a.currency
+	e.Statement, e.Line = l.numbers[a], sums.positions[key]
+	sums.differences[key] += e.Amount
+}
+
+func (s *selection) roundings(r *resource) (entries []focus.Entry) {
 	slices.SortFunc(r.lines, func(a, b *line) int {
 		return cmp.Or(cmp.Compare(a.Serial, b.Serial), cmp.Compare(a.Position, b.Position))
 	})
-	positions, differences := map[lineKey]int{}, map[lineKey]money.Micros{}
 	for _, l := range r.lines {
-		a := s.accounts[l.Serial]
-		key := lineKey{l.Period.UTC(), l.Meter, a.currency, l.Kind, l.Adjustment}
-		positions[key] = l.Position
-		differences[key] -= l.Exact
-		if l.Rounded != l.Exact {
-			e.Roundings = append(e.Roundings, focus.Entry{
-				Subscription: r.version(l.Version), Start: l.Period, End: focus.Month.End(l.Period),
+		if a := s.accounts[l.Serial]; l.Rounded != l.Exact {
+			entries = append(entries, focus.Entry{
+				Subscription: r.version(l.Version), Account: s.billing.byUID[a.uid], Start: l.Period, End: focus.Month.End(l.Period),
 				Currency: a.currency, Amount: l.Rounded - l.Exact, Statement: s.numbers[a], Line: l.Position,
 			})
 		}
 	}
-
-	// Usage that costs nothing has no line, and its account may have no statement.
-	assign := func(entry *focus.Entry, kind, adjustmentID string) {
-		key := lineKey{bill.MonthOf(entry.Start).From, entry.Meter, entry.Currency, kind, adjustmentID}
-		entry.Statement = s.numbers[account{entry.Subscription.Namespace, entry.Subscription.NamespaceUID, entry.Currency}]
-		entry.Line = positions[key]
-		differences[key] += entry.Amount
-	}
-	for i := range e.Charges {
-		assign(&e.Charges[i].Entry, string(statement.Charge), "")
-	}
-	for i := range e.Adjustments {
-		assign(&e.Adjustments[i].Entry, r.adjustments[i].Kind, r.adjustments[i].ID)
-	}
-	for key, difference := range differences {
-		if difference != 0 {
-			return fmt.Errorf(`the stored entries of Subscription %s differ from its statement by %s %s (%s, %s); run "provider-finops verify"`,
-				r.uid, bill.Micros(difference).Decimal(), key.currency, bill.MonthOf(key.month), cmp.Or(key.adjustment, string(key.meter)))
-		}
-	}
-	return nil
+	return entries
 }

@@ -15,7 +15,8 @@ import (
 )
 
 // A resource collects what is exported for one Subscription, in any order. The name is
-// that of the export format, FOCUS, for the thing that is billed.
+// that of the export format, FOCUS, for the thing that is billed. One without a uid has the
+// amounts of BillingAccounts as a whole.
 type resource struct {
 	uid         uuid.UUID
 	versions    map[int64]*focus.Subscription
@@ -35,7 +36,7 @@ type version struct {
 	Labels    map[string]string `json:"labels"`
 }
 
-// An adjustment is a credit or correction that is billed in addition to the charges.
+// An adjustment is an amount that is billed in addition to the charges.
 type adjustment struct {
 	ID       string       `json:"id"`
 	Item     int          `json:"item"`
@@ -46,6 +47,8 @@ type adjustment struct {
 	Currency string       `json:"currency"`
 	Amount   money.Micros `json:"amount"`
 	Reason   string       `json:"reason"`
+	Account  string       `json:"account"` // A uid, if it follows from a BillingAccount.
+	Term     string       `json:"term"`
 }
 
 // version returns the version with an id. It is empty until its record is added.
@@ -83,11 +86,14 @@ func (r *resource) addRecord(text []byte) error {
 	return nil
 }
 
-// entries returns the complete entries in a deterministic order.
-func (r *resource) entries(s *selection, g focus.Granularity) (e focus.Entries, err error) {
-	namespaceUID := s.namespaceUIDs[r.uid.String()]
-	if len(r.lines) > 0 { // A Subscription with only adjustments has no billed hours.
-		namespaceUID = s.accounts[r.lines[0].Serial].namespaceUID
+// entries returns the complete entries in a deterministic order. In a closed month, it
+// compares them with the statements through l.
+func (r *resource) entries(s *selection, g focus.Granularity, l *ledger) (e focus.Entries, err error) {
+	uid := r.uid.String()
+	namespaceUID := s.namespaceUIDs[uid]
+	// A Subscription with only adjustments has no billed hours.
+	if i := slices.IndexFunc(r.lines, func(l *line) bool { return s.accounts[l.Serial].uid == "" }); i >= 0 {
+		namespaceUID = s.accounts[r.lines[i].Serial].namespaceUID
 	}
 	for _, v := range r.versions {
 		v.NamespaceUID = namespaceUID
@@ -97,16 +103,27 @@ func (r *resource) entries(s *selection, g focus.Granularity) (e focus.Entries, 
 	}
 	for i := range e.Charges {
 		c := &e.Charges[i]
-		c.End, c.Basis = g.End(c.Start), s.bases[sku{c.OfferingUID, c.Meter}]
+		c.End, c.Basis, c.Account = g.End(c.Start), s.bases[sku{c.OfferingUID, c.Meter}], s.billing.of(uid, c.Start, "")
 	}
+	e.Charges = slices.DeleteFunc(e.Charges, func(c focus.Charge) bool { return s.billing.excludes(&c.Entry) })
 	slices.SortFunc(r.adjustments, func(a, b *adjustment) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Item, b.Item)) })
 	for _, a := range r.adjustments {
-		e.Adjustments = append(e.Adjustments, focus.Adjustment{Kind: a.Kind, Reason: a.Reason, Entry: focus.Entry{
-			Subscription: r.version(a.Version), Start: a.Period, End: focus.Month.End(a.Period), Meter: a.Meter, Currency: a.Currency, Amount: a.Amount,
-		}})
+		entry := focus.Entry{
+			Subscription: r.version(a.Version), Account: s.billing.of(uid, a.Period, a.Account),
+			Start: a.Period, End: focus.Month.End(a.Period), Meter: a.Meter, Currency: a.Currency, Amount: a.Amount,
+		}
+		if !s.billing.excludes(&entry) {
+			e.Adjustments = append(e.Adjustments, focus.Adjustment{Entry: entry, ID: a.ID, Kind: a.Kind, Reason: a.Reason, TermID: a.Term})
+		}
 	}
 	if s.closed {
-		err = r.matchLines(s, &e)
+		err = l.match(r, &e)
+	}
+	switch {
+	case s.scoped:
+		e.HideAccounts()
+	case len(s.billing.terms) > 0 && r.uid != uuid.Nil:
+		e.ApplyDiscounts(s.billing.discount)
 	}
 	return e, err
 }

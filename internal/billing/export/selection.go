@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -31,6 +32,9 @@ type selection struct {
 	accounts map[int64]account  // By the serial number of their statement.
 	numbers  map[account]string // Statement numbers.
 
+	billing billingAccounts
+	scoped  bool // Limited to namespaces, so nothing may show a BillingAccount.
+
 	bases  map[sku]pricing.Basis
 	custom customTerms
 }
@@ -41,19 +45,31 @@ type sku struct {
 	meter       meter.Name
 }
 
-// An account is a namespace and a currency. It gets at most one statement per month.
-type account struct{ namespace, namespaceUID, currency string }
+// An account is a namespace or a BillingAccount, and a currency. It gets at most one statement per month.
+type account struct{ namespace, namespaceUID, uid, currency string }
 
-func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period) (*selection, error) {
+func accountOf(e *focus.Entry) account {
+	if e.Account != nil {
+		return account{uid: e.Account.UID, currency: e.Currency}
+	}
+	return account{namespace: e.Subscription.Namespace, namespaceUID: e.Subscription.NamespaceUID, currency: e.Currency}
+}
+
+// selectMonth limits the selection to a BillingAccount unless accountUID is empty.
+func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period, accountUID string) (*selection, error) {
 	last, err := statements.LastClosed(ctx, snap)
 	if err != nil {
 		return nil, err
 	}
 	s := &selection{closed: month.From.Before(last.To), namespaceUIDs: map[string]string{}, accounts: map[int64]account{}, numbers: map[account]string{}}
+	s.scoped = !snap.Scope.All()
 	if s.closed {
-		err = s.readClosed(ctx, snap, month)
+		err = s.readClosed(ctx, snap, month, accountUID)
 	} else {
 		err = s.readOpen(ctx, snap, month)
+	}
+	if err == nil && (s.closed || !s.scoped) {
+		err = s.readAccounts(ctx, snap, month, accountUID)
 	}
 	if err == nil {
 		s.bases, err = readBases(ctx, snap)
@@ -87,14 +103,14 @@ func monthArgs(snap *report.Snapshot, month bill.Period) pgx.NamedArgs {
 	return args
 }
 
-func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
+func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month bill.Period, accountUID string) error {
 	type closing struct {
 		Issuer          string
 		AssumedCurrency *string
 	}
 	type issued struct {
-		Serial                                    int64
-		Number, Namespace, NamespaceUID, Currency string
+		Serial                                                int64
+		Number, Namespace, NamespaceUID, AccountUID, Currency string
 	}
 	args := monthArgs(snap, month)
 	c, err := postgres.One[closing](ctx, snap.Tx, postgres.NewQuery("", "SELECT issuer, assumed_currency FROM billing_periods WHERE cluster_id = @cluster_id AND period = @from", args))
@@ -104,9 +120,12 @@ func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month
 	if err != nil {
 		return err
 	}
+	if accountUID != "" {
+		args["account_uid"] = accountUID
+	}
 	s.issuer, s.assumedCurrency = c.Issuer, c.AssumedCurrency
 	err = postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sqlFile("statements"), args), func(r *issued) error {
-		a := account{r.Namespace, r.NamespaceUID, r.Currency}
+		a := account{r.Namespace, r.NamespaceUID, r.AccountUID, r.Currency}
 		s.accounts[r.Serial], s.numbers[a] = a, r.Number
 		return nil
 	})

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -26,11 +27,20 @@ func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *sel
 	args["uids"], args["first"], args["last"] = s.hours.UIDs, s.hours.First, s.hours.Last
 	args["serials"], args["assumed_currency"] = slices.Collect(maps.Keys(s.accounts)), s.assumedCurrency
 	args["unit"], args["provisional"] = string(q.Granularity), q.IncludeProvisional && !s.closed
-	if !snap.Scope.All() {
-		args["scope_uids"] = s.hours.UIDs
+	if s.billing.selected != nil {
+		args["owned"] = s.billing.uids
+	}
+	if s.scoped || s.billing.selected != nil {
+		args["scope_uids"] = append([]string{}, s.hours.UIDs...) // NULL would select all.
 	}
 
 	var current resource
+	visitAny := func() error {
+		if current.uid == uuid.Nil {
+			return nil
+		}
+		return visit(&current)
+	}
 	withoutCurrency := map[int64]bool{} // By version.
 	for row, err := range postgres.Stream[resourceRow](ctx, snap.Tx, postgres.NewQuery("", sqlFile("resources"), args)) {
 		if err != nil {
@@ -45,7 +55,7 @@ func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *sel
 			break
 		}
 		if row.UID.Bytes != current.uid {
-			if err := visit(&current); err != nil { // The first one is empty.
+			if err := visitAny(); err != nil {
 				return err
 			}
 			current = resource{uid: row.UID.Bytes, charges: current.charges[:0]}
@@ -57,7 +67,22 @@ func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *sel
 	if len(withoutCurrency) > 0 {
 		return refuseUnknownCurrency(ctx, snap, slices.Collect(maps.Keys(withoutCurrency)))
 	}
-	return visit(&current)
+	return visitAny()
+}
+
+// readAccountRecords returns the adjustments and statement lines that have no Subscription.
+func readAccountRecords(ctx context.Context, snap *report.Snapshot, month bill.Period, s *selection) (*resource, error) {
+	r := &resource{}
+	if s.scoped || len(s.billing.byUID) == 0 {
+		return r, nil
+	}
+	args := monthArgs(snap, month)
+	args["serials"] = slices.Collect(maps.Keys(s.accounts))
+	records, err := postgres.All[string](ctx, snap.Tx, postgres.NewQuery("", sqlFile("account_records"), args))
+	for _, text := range records {
+		err = cmp.Or(err, r.addRecord([]byte(text)))
+	}
+	return r, err
 }
 
 // A resourceRow is a row of resources.sql: either a sum of charges, or a JSON record with

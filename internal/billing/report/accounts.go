@@ -184,6 +184,16 @@ func (c *Contracts) Addressee(ctx context.Context, uid string, concerned, billed
 	return nil, nil //nolint:nilnil // As above.
 }
 
+// Recorded returns the accounts and members that a month was closed with. It is empty for an
+// open month. The caller must not change it.
+func (c *Contracts) Recorded(ctx context.Context, month bill.Period) (contract.Record, error) {
+	m, err := c.membership(ctx, month)
+	if err != nil || !m.closed {
+		return contract.Record{}, err
+	}
+	return m.Record, nil
+}
+
 // Account returns the newest version of the account with a uid, or nil.
 func (c *Contracts) Account(uid string) *contract.Account {
 	if c == nil {

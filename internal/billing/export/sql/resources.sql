@@ -19,7 +19,7 @@ WITH billed AS NOT MATERIALIZED (
                   min(window_start) AS first_hour, max(window_start) AS last_hour, bool_or(details @? '$.books') IS TRUE AS has_books
              FROM subscription_charges
             WHERE cluster_id = @cluster_id AND window_start >= start AND window_start < until
-              AND (@namespaces::text[] IS NULL OR subscription_uid = ANY (@scope_uids::uuid[]))
+              AND (@scope_uids::uuid[] IS NULL OR subscription_uid = ANY (@scope_uids))
             GROUP BY 1, 2, 3, 4, 5, 6, 7, 8) AS bucket
 ), charges AS (
     SELECT uid, s.start, s.subscription_version_id, s.offering_version_id, s.charge_source, s.finalized,
@@ -58,7 +58,8 @@ WITH billed AS NOT MATERIALIZED (
     SELECT a.*
       FROM adjustments AS a
       JOIN subscriptions AS v ON v.cluster_id = a.cluster_id AND v.id = a.subscription_version_id
-     WHERE a.cluster_id = @cluster_id AND a.billing_period = @from AND (@namespaces::text[] IS NULL OR v.namespace = ANY (@namespaces))
+     WHERE a.cluster_id = @cluster_id AND a.billing_period = @from
+       AND (@namespaces::text[] IS NULL OR v.namespace = ANY (@namespaces) AND a.account_uid IS NULL)
        AND (@owned::uuid[] IS NULL OR v.uid = ANY (@owned)) AND NOT
 {{void_adjustment}}
 ), records (uid, record) AS (
@@ -70,14 +71,15 @@ WITH billed AS NOT MATERIALIZED (
      UNION ALL
     SELECT subscription_uid, json_build_object('adjustment', json_build_object(
                'id', id, 'item', item, 'version', subscription_version_id, 'period', period, 'kind', kind, 'meter', meter,
-               'currency', currency, 'amount', amount_micros, 'reason', reason))
+               'currency', currency, 'amount', amount_micros, 'reason', reason, 'account', account_uid, 'term', term_id))
       FROM adjusted
      UNION ALL
     SELECT subscription_uid, json_build_object('line', json_build_object(
                'serial', serial, 'line', line, 'version', subscription_version_id, 'period', period, 'kind', kind, 'meter', meter,
                'adjustment', adjustment_id, 'exact', exact_micros, 'amount', amount_micros))
       FROM statement_lines
-     WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[]) AND (@owned::uuid[] IS NULL OR subscription_uid = ANY (@owned))
+     WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[]) AND subscription_uid IS NOT NULL
+       AND (@owned::uuid[] IS NULL OR subscription_uid = ANY (@owned))
 )
 SELECT CASE WHEN coalesce(nullif(c.currency, 'XXX'), @assumed_currency::text, 'XXX') <> 'XXX' THEN c.uid END AS uid, NULL AS record,
        c.subscription_version_id AS version, o.uid AS offering, c.start, c.charge_source AS meter,

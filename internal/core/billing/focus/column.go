@@ -57,6 +57,7 @@ type field int
 const (
 	_ field = iota // Always null.
 	fieldAccountID
+	fieldAccountName
 	fieldAccountType
 	fieldBillingEnd
 	fieldBillingStart
@@ -66,6 +67,8 @@ const (
 	fieldClass
 	fieldConsumedQuantity
 	fieldConsumedUnit
+	fieldContractedCost
+	fieldContractedPrice
 	fieldCost
 	fieldCurrency
 	fieldDescription
@@ -74,8 +77,6 @@ const (
 	fieldInvoiceLine
 	fieldIssuer
 	fieldListCost
-	fieldName
-	fieldNamespace
 	fieldPricingCategory
 	fieldPricingQuantity
 	fieldPricingUnit
@@ -90,6 +91,9 @@ const (
 	fieldSkuMeter
 	fieldSkuPriceDetails
 	fieldSkuPriceID
+	fieldSubAccountID
+	fieldSubAccountName
+	fieldSubAccountType
 	fieldTags
 	fieldTenant
 	fieldUID
@@ -103,7 +107,7 @@ var columns = []Column{
 	{Name: "AvailabilityZone"},
 	{Name: "BilledCost", Type: Decimal, Scale: amountScale, field: fieldCost},
 	{Name: "BillingAccountId", field: fieldAccountID},
-	{Name: "BillingAccountName", field: fieldNamespace},
+	{Name: "BillingAccountName", field: fieldAccountName},
 	{Name: "BillingAccountType", field: fieldAccountType},
 	{Name: "BillingCurrency", field: fieldCurrency},
 	{Name: "BillingPeriodEnd", Type: Timestamp, field: fieldBillingEnd},
@@ -125,8 +129,8 @@ var columns = []Column{
 	{Name: "CommitmentDiscountUnit"},
 	{Name: "ConsumedQuantity", Type: Decimal, Scale: quantityScale, field: fieldConsumedQuantity},
 	{Name: "ConsumedUnit", field: fieldConsumedUnit},
-	{Name: "ContractedCost", Type: Decimal, Scale: productScale, field: fieldListCost},
-	{Name: "ContractedUnitPrice", Type: Decimal, Scale: amountScale, field: fieldUnitPrice},
+	{Name: "ContractedCost", Type: Decimal, Scale: productScale, field: fieldContractedCost},
+	{Name: "ContractedUnitPrice", Type: Decimal, Scale: amountScale, field: fieldContractedPrice},
 	{Name: "EffectiveCost", Type: Decimal, Scale: amountScale, field: fieldCost},
 	{Name: "HostProviderName", field: fieldIssuer, added: V13},
 	{Name: "InvoiceDetailId", field: fieldInvoiceLine, added: V14},
@@ -136,7 +140,7 @@ var columns = []Column{
 	{Name: "ListUnitPrice", Type: Decimal, Scale: amountScale, field: fieldUnitPrice},
 	{Name: "PricingCategory", field: fieldPricingCategory},
 	{Name: "PricingCurrency", field: fieldCurrency},
-	{Name: "PricingCurrencyContractedUnitPrice", Type: Decimal, Scale: amountScale, field: fieldUnitPrice},
+	{Name: "PricingCurrencyContractedUnitPrice", Type: Decimal, Scale: amountScale, field: fieldContractedPrice},
 	{Name: "PricingCurrencyEffectiveCost", Type: Decimal, Scale: amountScale, field: fieldCost},
 	{Name: "PricingCurrencyListUnitPrice", Type: Decimal, Scale: amountScale, field: fieldUnitPrice},
 	{Name: "PricingQuantity", Type: Decimal, Scale: quantityScale, field: fieldPricingQuantity},
@@ -156,9 +160,9 @@ var columns = []Column{
 	{Name: "SkuMeter", field: fieldSkuMeter},
 	{Name: "SkuPriceDetails", field: fieldSkuPriceDetails},
 	{Name: "SkuPriceId", field: fieldSkuPriceID},
-	{Name: "SubAccountId", field: fieldUID},
-	{Name: "SubAccountName", field: fieldName},
-	{Name: "SubAccountType", field: fieldResourceType},
+	{Name: "SubAccountId", field: fieldSubAccountID},
+	{Name: "SubAccountName", field: fieldSubAccountName},
+	{Name: "SubAccountType", field: fieldSubAccountType},
 	{Name: "Tags", field: fieldTags},
 	{Name: "x_Provisional", field: fieldProvisional},
 	{Name: "x_RootId", field: fieldRootID},

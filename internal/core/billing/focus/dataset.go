@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"math/big"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Dataset builds the rows of one cluster's monthly billing export, in the format
@@ -24,8 +27,6 @@ func NewDataset(cluster, issuer string, month time.Time) *Dataset {
 		fieldBillingStart:       formatTime(month),
 		fieldBillingEnd:         formatTime(month.UTC().AddDate(0, 1, 0)),
 		fieldIssuer:             issuer,
-		fieldAccountType:        "Namespace",
-		fieldResourceType:       "Subscription",
 		fieldServiceCategory:    "Compute",
 		fieldServiceSubcategory: "Containers",
 		fieldProvisional:        "false",
@@ -35,6 +36,7 @@ func NewDataset(cluster, issuer string, month time.Time) *Dataset {
 // Charge returns the row of a charge.
 func (d *Dataset) Charge(c *Charge) Row {
 	r := d.row(&c.Entry)
+	c, contracted := c.prices()
 	quantity, unit := c.pricingQuantity(), cmp.Or(c.Unit, meter.Lookup(c.Meter).Unit)
 	r[fieldCategory] = category(c.Meter)
 	r[fieldDescription] = string(c.Meter.Meter()) + " of " + c.Subscription.Offering
@@ -45,14 +47,9 @@ func (d *Dataset) Charge(c *Charge) Row {
 	if c.Basis != pricing.BasisUsage {
 		r[fieldDescription] += ", basis " + c.Basis.String()
 	}
-	r[fieldUnitPrice] = formatMicros(c.UnitPrice)
-	r[fieldListCost] = formatFixed(new(big.Int).Mul(quantity, big.NewInt(int64(c.UnitPrice))), productScale)
-	r[fieldPricingCategory] = "Standard"
-	r[fieldPricingQuantity] = formatFixed(quantity, quantityScale)
-	r[fieldPricingUnit] = c.Block.unit(unit)
-	r[fieldSkuID] = c.OfferingUID + "/" + string(c.Meter)
+	r[fieldDescription] += c.discountNote()
+	r.setPrices(c.OfferingUID+"/"+string(c.Meter), quantity, c.Block.unit(unit), c.UnitPrice, contracted)
 	r[fieldSkuMeter] = string(c.Meter.Meter())
-	r[fieldSkuPriceID] = r[fieldSkuID] // FOCUS requires it to survive a change of price or currency.
 	r[fieldProvisional] = strconv.FormatBool(c.Provisional)
 	if c.Meter == meter.Subscription {
 		r[fieldFrequency] = "Recurring"
@@ -61,6 +58,25 @@ func (d *Dataset) Charge(c *Charge) Row {
 	r[fieldFrequency] = "Usage-Based"
 	r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(c.used(), quantityScale), unit
 	return r
+}
+
+func (r *Row) setPrices(sku string, quantity *big.Int, unit string, list, contracted money.Micros) {
+	r[fieldUnitPrice], r[fieldListCost] = formatMicros(list), formatProduct(quantity, list)
+	r[fieldContractedPrice], r[fieldContractedCost] = r[fieldUnitPrice], r[fieldListCost]
+	if contracted != list {
+		r[fieldContractedPrice], r[fieldContractedCost] = formatMicros(contracted), formatProduct(quantity, contracted)
+	}
+	r[fieldPricingCategory] = "Standard"
+	r[fieldPricingQuantity], r[fieldPricingUnit] = formatFixed(quantity, quantityScale), unit
+	r[fieldSkuID], r[fieldSkuPriceID] = sku, sku // FOCUS requires the latter to survive a change of price or currency.
+}
+
+// discountNote names the discount in the description, because FOCUS has no column for it.
+func (e *Entry) discountNote() string {
+	if e.discount == nil {
+		return ""
+	}
+	return ", discount " + e.discount.ID
 }
 
 // pricingQuantity derives the quantity of a fee from its amount, because the
@@ -73,11 +89,17 @@ func (c *Charge) pricingQuantity() *big.Int {
 	return q.Quo(q, big.NewInt(int64(c.UnitPrice)))
 }
 
-// Adjustment returns the row of a credit or correction.
+// Adjustment returns the row of an adjustment.
 func (d *Dataset) Adjustment(a *Adjustment) Row {
-	r := d.unpricedRow(&a.Entry, a.Kind+": "+a.Reason)
-	switch {
-	case a.Kind == "credit":
+	r := d.unpricedRow(&a.Entry, a.Kind+": "+a.Reason+a.discountNote())
+	switch kind := statement.Kind(a.Kind); {
+	case kind == statement.Shortfall, kind == statement.Terms && a.Amount > 0:
+		// Usage needs a price, so the amount is that of one unit. Nothing is consumed.
+		r[fieldCategory], r[fieldSkuMeter] = "Usage", cmp.Or(string(a.Meter.Meter()), a.Kind)
+		r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(new(big.Int), quantityScale), "Units"
+		quantity := new(big.Int).Mul(oneUnit, big.NewInt(int64(cmp.Compare(a.Amount, 0))))
+		r.setPrices(strings.TrimSuffix(a.Kind+"/"+string(a.Meter), "/"), quantity, "Units", magnitude(a.Amount), magnitude(a.Amount+a.reduction))
+	case kind == statement.Credit, kind.Contractual():
 		r[fieldCategory] = "Credit"
 	case a.Meter != "" && r[fieldClass] != "":
 		// FOCUS allows Usage and Purchase without a price only for corrections.
@@ -99,30 +121,48 @@ func (d *Dataset) unpricedRow(e *Entry, description string) Row {
 	r[fieldCategory] = "Adjustment"
 	r[fieldDescription] = description
 	r[fieldFrequency] = "One-Time"
-	r[fieldListCost] = formatFixed(new(big.Int).Mul(big.NewInt(int64(e.Amount)), oneUnit), productScale)
+	r[fieldListCost], r[fieldContractedCost] = formatProduct(oneUnit, e.Amount), formatProduct(oneUnit, e.Amount+e.reduction)
 	return r
 }
 
 func (d *Dataset) row(e *Entry) Row {
 	r, s := d.shared, e.Subscription
-	r[fieldAccountID] = d.cluster + "/" + s.Namespace
-	if s.NamespaceUID != "" {
-		r[fieldAccountID] += "/" + s.NamespaceUID
+	d.setAccounts(&r, e)
+	r[fieldServiceName] = "Contract"
+	if s.UID != "" {
+		r[fieldUID], r[fieldResourceName], r[fieldResourceType] = s.UID, s.Namespace+"/"+s.Name, "Subscription"
+		r[fieldServiceName] = s.Offering
 	}
-	r[fieldUID], r[fieldNamespace], r[fieldName] = s.UID, s.Namespace, s.Name
-	r[fieldResourceName] = s.Namespace + "/" + s.Name
-	r[fieldServiceName] = s.Offering
 	r[fieldTags], r[fieldRootID], r[fieldTenant] = s.Tags, s.RootID, s.Tenant
 	r[fieldChargeStart], r[fieldChargeEnd] = formatTime(e.Start), formatTime(e.End)
 	if e.Start.Before(d.month) {
 		r[fieldClass] = "Correction"
 	}
-	r[fieldCost], r[fieldCurrency] = formatMicros(e.Amount), e.Currency
+	r[fieldCost], r[fieldCurrency] = formatMicros(e.Amount+e.reduction), e.Currency
 	r[fieldInvoiceID] = e.Statement
 	if e.Statement != "" { // FOCUS requires an ID with every invoice. Lines start at 1, so 0 stands for free usage.
 		r[fieldInvoiceLine] = strconv.Itoa(e.Line)
 	}
 	return r
+}
+
+// setAccounts sets the addressee of the statement as the billing account, and the level below
+// it as the sub-account.
+func (d *Dataset) setAccounts(r *Row, e *Entry) {
+	s, a := e.Subscription, e.Account
+	if a == nil {
+		r[fieldAccountID], r[fieldAccountName], r[fieldAccountType] = d.cluster+"/"+s.Namespace, s.Namespace, "Namespace"
+		if s.NamespaceUID != "" {
+			r[fieldAccountID] += "/" + s.NamespaceUID
+		}
+		r[fieldSubAccountID], r[fieldSubAccountName], r[fieldSubAccountType] = s.UID, s.Name, "Subscription"
+		return
+	}
+	r[fieldAccountID] = d.cluster + "/billingaccounts/" + a.Name + "/" + a.UID
+	r[fieldAccountName], r[fieldAccountType] = cmp.Or(strings.TrimSpace(a.Customer), a.Name), "BillingAccount"
+	if s.UID != "" {
+		r[fieldSubAccountID], r[fieldSubAccountName], r[fieldSubAccountType] = d.cluster+"/"+s.Namespace, s.Namespace, "Namespace"
+	}
 }
 
 func category(m meter.Name) string {

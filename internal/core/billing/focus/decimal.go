@@ -21,6 +21,10 @@ var oneUnit = new(big.Int).Exp(big.NewInt(10), big.NewInt(quantityScale), nil)
 
 func formatMicros(m money.Micros) string { return formatFixed(big.NewInt(int64(m)), amountScale) }
 
+func formatProduct(quantity *big.Int, price money.Micros) string {
+	return formatFixed(new(big.Int).Mul(quantity, big.NewInt(int64(price))), productScale)
+}
+
 // formatFixed returns n / 10^scale with exactly scale decimal places.
 func formatFixed(n *big.Int, scale int) string {
 	digits, text := make([]byte, 0, 48), make([]byte, 0, 48)

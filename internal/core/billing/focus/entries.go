@@ -20,6 +20,16 @@ type Entries struct {
 	Roundings   []Entry
 }
 
+// HideAccounts shows the entries as those of their namespace.
+func (e *Entries) HideAccounts() {
+	for i := range e.Charges {
+		e.Charges[i].Account = nil
+	}
+	for i := range e.Adjustments {
+		e.Adjustments[i].Account = nil
+	}
+}
+
 // Rows yields the entries' rows by start time. Ties keep the order of the fields of
 // [Entries], and of each slice. A row is valid until the next one is yielded.
 func (d *Dataset) Rows(e Entries) iter.Seq[*Row] {

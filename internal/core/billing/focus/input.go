@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -24,6 +25,12 @@ type Subscription struct {
 	Tags                    string // See [Tags].
 }
 
+// An Account is a BillingAccount.
+type Account struct {
+	UID, Name string
+	Customer  string // Its billTo.name, if it has one.
+}
+
 // Tags returns labels as a JSON object with sorted keys, or "" if there are none.
 func Tags(labels map[string]string) string {
 	if len(labels) == 0 {
@@ -38,16 +45,21 @@ func Tags(labels map[string]string) string {
 
 // An Entry is the part that charges, adjustments and rounding differences have in common.
 type Entry struct {
-	Subscription *Subscription
-	Start, End   time.Time // End is exclusive.
+	Subscription *Subscription // Empty for an amount of the Account as a whole.
+	Account      *Account      // Nil if the namespace is billed. An account has one pointer.
+	Start, End   time.Time     // End is exclusive.
 	Meter        meter.Name
 	Currency     string
-	Amount       money.Micros
+	Amount       money.Micros // Before a discount.
 
 	// Statement and Line locate the entry on an issued monthly invoice, or are zero.
 	// Usage that costs nothing has no line.
 	Statement string
 	Line      int
+
+	// These are set by [Entries.ApplyDiscounts]. The reduction is added to Amount.
+	discount  *contract.Discount
+	reduction money.Micros
 }
 
 // A Charge is a sum of hourly charges with the same unit price. A recurring fee is
@@ -67,9 +79,10 @@ type Charge struct {
 
 func (c *Charge) used() *big.Int { return cmp.Or(c.Used, c.Quantity) }
 
-// An Adjustment is a credit or a correction. Its meter is optional.
+// An Adjustment is an amount of any other kind than a charge. Its meter is optional.
 type Adjustment struct {
 	Entry
 
-	Kind, Reason string
+	ID, Kind, Reason string
+	TermID           string // Of a discount or a prepaid credit.
 }

@@ -1,0 +1,156 @@
+package export
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
+)
+
+// billingAccounts say which BillingAccount each exported amount is billed to, and on which
+// terms. The zero value has no accounts.
+type billingAccounts struct {
+	byUID      map[string]*focus.Account
+	addressees map[monthOf]*focus.Account
+	terms      map[monthOf]*contract.Account // The account, as the month was closed with it.
+
+	selected *focus.Account // Nil selects all amounts.
+	uids     []string       // The Subscriptions that have amounts of the selected account.
+}
+
+// A monthOf is one month of a Subscription: the month concerned, which may precede the exported one.
+type monthOf struct {
+	uid   string
+	start int64
+}
+
+func newMonthOf(uid string, at time.Time) monthOf { return monthOf{uid, bill.MonthOf(at).From.Unix()} }
+
+// An adjustedMonth is a row of adjusted_months.sql.
+type adjustedMonth struct {
+	UID, AccountUID string
+	Period          time.Time
+}
+
+// readAccounts looks up everything in advance, because no query can run while the rows are
+// streamed. selectedUID may be empty.
+func (s *selection) readAccounts(ctx context.Context, snap *report.Snapshot, month bill.Period, selectedUID string) error {
+	contracts, err := snap.NewContracts(ctx, nil)
+	if contracts == nil || err != nil {
+		return err
+	}
+	if s.closed {
+		contracts.AsOf(month)
+	}
+	b := &s.billing
+	if b.byUID, err = readAccountNames(ctx, snap, contracts, month); err != nil || len(b.byUID) == 0 {
+		return err
+	}
+	b.addressees, b.terms, b.selected = map[monthOf]*focus.Account{}, map[monthOf]*contract.Account{}, b.byUID[selectedUID]
+	months, err := postgres.All[adjustedMonth](ctx, snap.Tx, postgres.NewQuery("", sqlFile("adjusted_months"), monthArgs(snap, month)))
+	if err != nil {
+		return err
+	}
+	for i, uid := range s.hours.UIDs {
+		for m := bill.MonthOf(s.hours.First[i]); !m.From.After(s.hours.Last[i]); m = bill.MonthOf(m.To) {
+			months = append(months, adjustedMonth{UID: uid, Period: m.From})
+		}
+	}
+	if err := b.add(ctx, contracts, months, month); err != nil {
+		return err
+	}
+	if b.selected != nil {
+		s.selectMembers(months)
+	}
+	return nil
+}
+
+// selectMembers drops the Subscriptions that have no amounts of the selected account.
+func (s *selection) selectMembers(months []adjustedMonth) {
+	b, all, members := &s.billing, s.hours, map[string]bool{}
+	for _, m := range months {
+		if b.of(m.UID, m.Period, m.AccountUID) == b.selected {
+			members[m.UID] = true
+		}
+	}
+	b.uids, s.hours = slices.AppendSeq([]string{}, maps.Keys(members)), statements.Hours{}
+	for i, uid := range all.UIDs {
+		if h := &s.hours; members[uid] {
+			h.UIDs, h.First, h.Last = append(h.UIDs, uid), append(h.First, all.First[i]), append(h.Last, all.Last[i])
+		}
+	}
+}
+
+// readAccountNames prefers the details that the month's close stored to the current ones.
+func readAccountNames(ctx context.Context, snap *report.Snapshot, contracts *report.Contracts, month bill.Period) (map[string]*focus.Account, error) {
+	current, err := snap.Accounts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	recorded, err := contracts.Recorded(ctx, month)
+	byUID := map[string]*focus.Account{}
+	for _, a := range append(current, recorded.Accounts...) {
+		byUID[a.UID] = &focus.Account{UID: a.UID, Name: a.Name}
+		if a.BillTo != nil {
+			byUID[a.UID].Customer = a.BillTo.Name
+		}
+	}
+	return byUID, err
+}
+
+func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, months []adjustedMonth, billed bill.Period) error {
+	terms := map[monthOf]*contract.Account{} // By the uid of the account.
+	for _, m := range months {
+		key, concerned := newMonthOf(m.UID, m.Period), bill.MonthOf(m.Period)
+		addressee, err := contracts.Addressee(ctx, m.UID, concerned, billed)
+		if err != nil {
+			return err
+		}
+		if addressee == nil {
+			continue
+		}
+		b.addressees[key] = b.byUID[addressee.UID]
+		record, err := contracts.Recorded(ctx, concerned)
+		if err != nil {
+			return err
+		}
+		account := monthOf{record.Members[m.UID], key.start}
+		if account.uid != "" && terms[account] == nil {
+			for i := range record.Accounts {
+				terms[monthOf{record.Accounts[i].UID, key.start}] = &record.Accounts[i]
+			}
+		}
+		b.terms[key] = terms[account]
+	}
+	return nil
+}
+
+// of returns the account that is billed for a Subscription's amount, or nil. accountUID is
+// that of an adjustment, if it has one.
+func (b *billingAccounts) of(uid string, at time.Time, accountUID string) *focus.Account {
+	if len(b.byUID) == 0 {
+		return nil
+	}
+	return cmp.Or(b.byUID[accountUID], b.addressees[newMonthOf(uid, at)])
+}
+
+// excludes reports whether an entry is billed to another account than the selected one.
+func (b *billingAccounts) excludes(e *focus.Entry) bool {
+	return b.selected != nil && e.Account != b.selected
+}
+
+// discount returns the discount that a close has recorded for an entry, or nil.
+func (b *billingAccounts) discount(e *focus.Entry) *contract.Discount {
+	if terms := b.terms[newMonthOf(e.Subscription.UID, e.Start)]; terms != nil {
+		return terms.Discount(e.Meter)
+	}
+	return nil
+}
