@@ -1,4 +1,6 @@
 DROP INDEX subscriptions_with_quantities;
+DROP TRIGGER hour_has_scheduled_rates ON allocation_hours;
+DROP FUNCTION finops_require_scheduled_rates();
 DROP FUNCTION finops_schedule(JSONB);
 ALTER TABLE current_pricebooks DROP COLUMN schedule;
 DROP FUNCTION finops_refuse_older_collector, finops_has_newer_terms CASCADE;

@@ -159,7 +159,7 @@ ALTER TABLE allocation_hours
     ADD COLUMN no_memory_rows BIGINT NOT NULL DEFAULT 0,
     ADD CONSTRAINT mismeasured_rows_not_negative CHECK (no_cpu_rows >= 0 AND no_memory_rows >= 0);
 
--- The custom rates in force, as [{"meter", "class", "price", "perMonth"}].
+-- The custom rates in effect, as [{"meter", "class", "price", "perMonth"}].
 ALTER TABLE pricebooks ADD COLUMN custom_rates JSONB;
 
 -- The rows of a PriceBook with scheduled changes, as [{"from", "id", "currency"}]. The first has no "from".
@@ -171,6 +171,42 @@ AS $$
     SELECT s.id, s.currency, tstzrange(s."from", lead(s."from") OVER (ORDER BY s."from" NULLS FIRST))
       FROM jsonb_to_recordset(schedule) AS s ("from" TIMESTAMPTZ, id BIGINT, currency TEXT)
 $$;
+
+-- Earlier allocation collectors ignore the schedule. All rows that a run writes for an hour have one PriceBook, and are
+-- collected at the time of the ledger entry.
+CREATE FUNCTION finops_require_scheduled_rates() RETURNS TRIGGER
+    LANGUAGE plpgsql
+AS $$
+DECLARE
+    book TEXT;
+BEGIN
+    IF TG_OP = 'UPDATE' AND OLD.state = 'final'
+        OR NOT EXISTS (SELECT FROM current_pricebooks WHERE cluster_id = NEW.cluster_id AND schedule IS NOT NULL)
+    THEN
+        RETURN NULL;
+    END IF;
+    SELECT used.namespace || '/' || used.name INTO book
+      FROM (SELECT pricebook_id FROM provider_allocations
+             WHERE cluster_id = NEW.cluster_id AND aggregation = NEW.aggregation AND hour = NEW.hour AND collected_at = NEW.updated_at
+             LIMIT 1) AS a
+      JOIN pricebooks AS used ON used.cluster_id = NEW.cluster_id AND used.id = a.pricebook_id
+      JOIN current_pricebooks AS c ON c.cluster_id = NEW.cluster_id AND c.uid = used.uid
+      JOIN finops_schedule(c.schedule) AS s ON s.span @> NEW.hour
+      JOIN pricebooks AS due ON due.cluster_id = NEW.cluster_id AND due.id = s.id
+     WHERE (used.cpu_hour_micros, used.ram_gb_hour_micros, used.pv_gb_hour_micros, used.gpu_hour_micros, used.network_gib_micros)
+           IS DISTINCT FROM
+           (due.cpu_hour_micros, due.ram_gb_hour_micros, due.pv_gb_hour_micros, due.gpu_hour_micros, due.network_gib_micros);
+    IF FOUND THEN
+        RAISE EXCEPTION 'hour % is not priced with the scheduled rates of PriceBook %; unless that was edited during this run, upgrade the collector image',
+            NEW.hour, book USING ERRCODE = 'object_not_in_prerequisite_state';
+    END IF;
+    RETURN NULL;
+END
+$$;
+
+CREATE TRIGGER hour_has_scheduled_rates AFTER INSERT OR UPDATE OF state ON allocation_hours
+    FOR EACH ROW WHEN (NEW.state IN ('open', 'final'))
+    EXECUTE FUNCTION finops_require_scheduled_rates();
 
 -- A custom meter's source is its name, followed by a slash and the class if there is one. Its price need not be whole
 -- micros. NOT VALID skips a scan of the existing rows, which met a stricter rule.

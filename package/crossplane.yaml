@@ -20,10 +20,11 @@ metadata:
       | `FinOpsProvider` | where the cluster runs |
       | `PriceBook` | rates per CPU-hour, GiB-hour and so on; one is active per cluster |
       | `CostJob` | when to collect allocations, when to charge |
+      | `CustomMeter` | usage that Prometheus measures or a Subscription declares |
       | `Offering` | a product with a fee, metered prices and required Offerings |
       | `Subscription` | bills a tenant for an Offering from activation to deactivation |
 
-      All kinds except FinOpsProvider are namespaced, so one composite resource can compose a tenant's workloads and
+      All kinds except FinOpsProvider and CustomMeter are namespaced, so one composite resource can compose a tenant's workloads and
       Subscriptions.
 
       The provider needs a DeploymentRuntimeConfig with the PostgreSQL and OpenCost connection settings,

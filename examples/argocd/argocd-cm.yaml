@@ -40,14 +40,22 @@ data:
     -- Reasons that require user action.
     local lasting = {
       CircularDependencyDetected = true,
+      CustomRateInvalid = true,
+      CustomRateMissing = true,
       EndDateReached = true,
+      InvalidMonthlyTerms = true,
+      InvalidQuery = true,
+      InvalidResult = true,
+      LabelMissing = true,
       NoValidProviderOption = true,
       NotScheduled = true,
       OpenCostResourceNotFound = true,
       ParentSubscriptionDeactivated = true,
       PricebookParseFailed = true,
+      PrometheusNotConfigured = true,
       SyncFailed = true,
       TargetIsSelfReference = true,
+      TooManyMeters = true,
     }
 
     local synced, ready = conditions["Synced"], conditions["Ready"]
@@ -90,6 +98,7 @@ data:
   resource.customizations.health.finops.stakater.com_Offering: *health
   resource.customizations.health.finops.stakater.com_PriceBook: *health
   resource.customizations.health.finops.stakater.com_CostJob: *health
+  resource.customizations.health.finops.stakater.com_CustomMeter: *health
   resource.customizations.health.finops.stakater.com_FinOpsProvider: *health
 
   # The example Tenant. Add your own composite resources here.

@@ -44,6 +44,12 @@ spec:
                   value: opencost
                 - name: OPENCOST_DEPLOYMENT_NAMESPACE
                   value: opencost
+                - name: PROMETHEUS_URL # For CustomMeters.
+                  valueFrom:
+                    secretKeyRef:
+                      name: finops-operator-prometheus-config
+                      key: PROMETHEUS_URL
+                      optional: true
                 - name: POD_NAME # The collectors use this pod's image and pull Secrets.
                   valueFrom:
                     fieldRef:
@@ -139,6 +145,12 @@ metadata:
   name: finops-operator-charge-runner
   namespace: finops-operator-system
 ---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: finops-operator-meter-runner
+  namespace: finops-operator-system
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -155,6 +167,12 @@ rules:
     verbs: [patch]
   - apiGroups: [finops.stakater.com]
     resources: [finopsproviders/status, pricebooks/status, costjobs/status, offerings/status, subscriptions/status]
+    verbs: [update]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters] # patch: the finalizer
+    verbs: [list, watch, patch]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
     verbs: [update]
   - apiGroups: [finops.stakater.com]
     resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
@@ -306,6 +324,24 @@ rules:
     resources: [events]
     verbs: [create]
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-meter-runner-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [costjobs]
+    verbs: [get]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters, pricebooks]
+    verbs: [list]
+  - apiGroups: [finops.stakater.com]
+    resources: [costjobs/status] # the execution record
+    verbs: [patch]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+---
 # The controller's ServiceAccount is included because it is the default for
 # collector pods and because of --builtin-release-after. It can already update the
 # resources that the collectors patch.
@@ -342,6 +378,25 @@ subjects:
     namespace: crossplane-system
   - kind: ServiceAccount
     name: finops-operator-charge-runner
+    namespace: finops-operator-system
+  - kind: ServiceAccount
+    name: finops-operator-controller-manager
+    namespace: finops-operator-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: finops-operator-meter-runner-rolebinding
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: finops-operator-meter-runner-role
+subjects:
+  - kind: ServiceAccount
+    name: provider-finops
+    namespace: crossplane-system
+  - kind: ServiceAccount
+    name: finops-operator-meter-runner
     namespace: finops-operator-system
   - kind: ServiceAccount
     name: finops-operator-controller-manager
@@ -420,6 +475,42 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [finops.stakater.com]
     resources: [costjobs/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-custommeter-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-custommeter-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-custommeter-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

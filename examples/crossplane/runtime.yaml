@@ -44,6 +44,12 @@ spec:
                   value: opencost
                 - name: OPENCOST_DEPLOYMENT_NAMESPACE
                   value: opencost
+                - name: PROMETHEUS_URL # For CustomMeters.
+                  valueFrom:
+                    secretKeyRef:
+                      name: finops-operator-prometheus-config
+                      key: PROMETHEUS_URL
+                      optional: true
                 - name: OPERATOR_IMAGE # Collector image; the package is a runnable image.
                   value: registry.example.org/provider-finops/provider-finops:v0.1.0
                 - name: IMAGE_PULL_SECRETS

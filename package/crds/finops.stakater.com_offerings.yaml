@@ -584,6 +584,10 @@ spec:
                           description: Price is the decimal price of one unit, with
                             the margin applied.
                           type: string
+                        type:
+                          description: 'Type is how the CustomMeter is measured: Gauge,
+                            Counter or Declared.'
+                          type: string
                         unit:
                           description: Unit is the CustomMeter's unit.
                           type: string

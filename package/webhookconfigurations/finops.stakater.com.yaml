@@ -66,3 +66,45 @@ webhooks:
       # New Subscriptions get their warnings from the webhook above.
       - name: pricebook-or-spec-edit
         expression: "request.resource.resource == 'pricebooks' || (request.operation == 'UPDATE' && object.spec != oldObject.spec)"
+  - name: vcustommeter-v1alpha1.kb.io
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        name: finops-operator-webhook-service
+        namespace: finops-operator-system
+        path: /validate-finops-stakater-com-v1alpha1-custommeter
+        port: 443
+    failurePolicy: Fail
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 10
+    rules:
+      - apiGroups: [finops.stakater.com]
+        apiVersions: [v1alpha1]
+        resources: [custommeters]
+        operations: [CREATE, DELETE]
+        scope: Cluster
+  # Validates custom and scheduled rates. It fails open.
+  - name: vpricebook-v1alpha1.kb.io
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        name: finops-operator-webhook-service
+        namespace: finops-operator-system
+        path: /validate-finops-stakater-com-v1alpha1-pricebook
+        port: 443
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 2
+    rules:
+      - apiGroups: [finops.stakater.com]
+        apiVersions: [v1alpha1]
+        resources: [pricebooks]
+        operations: [CREATE, UPDATE]
+        scope: Namespaced
+    matchConditions:
+      - name: new-spec
+        expression: "request.operation == 'CREATE' || object.spec != oldObject.spec"
+      - name: custom-or-scheduled-rates
+        expression: "has(object.spec.customRates) || has(object.spec.scheduled) || request.operation == 'UPDATE' && has(oldObject.spec.scheduled)"

@@ -51,6 +51,8 @@ func TestPolicies(t *testing.T) {
 	t.Run("Create", testCreate)
 	t.Run("Update", testUpdate)
 	t.Run("LargeUpdate", testLargeUpdate)
+	t.Run("Quantities", testQuantities)
+	t.Run("CustomMeters", testCustomMeters)
 	t.Run("Deletion", testDeletion)
 	t.Run("Status", testStatus)
 	t.Run("NamespaceLabel", testNamespaceLabel)

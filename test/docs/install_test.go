@@ -166,7 +166,7 @@ func checkNetworkPolicyPatches(t *testing.T, kubectl func(string, ...string) (st
 	}
 	both := []string{"53", "53", "5353", "5353", "443", "6443", "5432 at 192.0.2.10/32"}
 	want := map[string][]string{
-		"finops-operator-controller-manager": append(slices.Clone(both), "6432", "8443"),
+		"finops-operator-controller-manager": append(slices.Clone(both), "9090", "6432", "8443"),
 		"finops-operator-collectors":         append(slices.Clone(both), "9003", "9090", "6432", "8443", "9103"),
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -238,8 +238,9 @@ func checkCABundleRotation(t *testing.T, kubectl func(string, ...string) (string
 			t.Fatalf("%v\n%s", err, out)
 		}
 		rotated := bundle("rotate", "patch", configuration, "--patch-file="+dir+"/trust.yaml")
-		if fields := strings.Fields(rotated); len(fields) != 6 || fields[0] != fields[1] || fields[0] != fields[2] || !slices.Equal(fields[3:], []string{"Fail", "Fail", "Ignore"}) {
-			t.Fatalf("want three bundles and three policies, got %q", rotated)
+		if fields := strings.Fields(rotated); len(fields) != 10 || slices.ContainsFunc(fields[:5], func(f string) bool { return f != fields[0] }) ||
+			!slices.Equal(fields[5:], []string{"Fail", "Fail", "Ignore", "Fail", "Ignore"}) {
+			t.Fatalf("want five bundles and five policies, got %q", rotated)
 		}
 		return rotated
 	}

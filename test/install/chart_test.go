@@ -18,15 +18,16 @@ import (
 const allFeatures = "--set=networkPolicy.enabled=true,serviceMonitor.enabled=true,prometheusRule.enabled=true,opencost.tenantOperator=true"
 
 // The chart must render the same objects as the plain manifests, apart from Helm's
-// labels, the pod annotations and the name of the certificate's Secret.
+// labels, the pod annotations and the name of the certificate's Secret. Only the plain
+// manifests make the Secret for Prometheus optional.
 func TestChartMatchesPlainManifests(t *testing.T) {
 	want := parse(t,
-		strings.ReplaceAll(kustomize(t, "cluster/install/cert-manager"), "webhook-server-cert", "finops-operator-serving-cert"),
+		strings.NewReplacer("webhook-server-cert", "finops-operator-serving-cert", "optional: true", "").Replace(kustomize(t, "cluster/install/cert-manager")),
 		kustomize(t, "cluster/install/tenant-isolation"),
 		read(t, root+"examples/collectors/costjobs.yaml"))
 	delete(want, "Namespace/finops-operator-system")
 
-	got := render(t, "--include-crds", "--no-hooks",
+	got := render(t, "--include-crds", "--no-hooks", "--set=prometheus.existingSecret=finops-operator-prometheus-config,costJobs.meters.enabled=false",
 		"--set=certManager.enabled=true,networkPolicy.enabled=true,opencost.existingSecret=finops-operator-opencost-config")
 	unstructured.RemoveNestedField(got[deployment], "spec", "template", "metadata", "annotations")
 	for _, o := range got {
@@ -63,11 +64,11 @@ func TestChartNamespaces(t *testing.T) {
 	}
 }
 
-// The CA bundle of each of the three webhooks must verify the generated certificate.
+// The CA bundle of each webhook must verify the generated certificate.
 func TestChartCertificate(t *testing.T) {
 	o := render(t, "--namespace=billing")
 	secret := "Secret/" + o.get(t, deployment, "{..secretName}")
-	for _, i := range []string{"0", "1", "2"} {
+	for _, i := range []string{"0", "1", "2", "3", "4"} {
 		verifyCertificate(t, o, secret, o.get(t, webhooks, "{.webhooks["+i+"].clientConfig.caBundle}"), "finops-operator-webhook-service.billing.svc")
 	}
 }
@@ -128,6 +129,24 @@ func TestChartValues(t *testing.T) {
 	}
 }
 
+func TestChartWithPrometheusOnly(t *testing.T) {
+	o := render(t, "--set=opencost.enabled=false,networkPolicy.enabled=true,prometheus.url=https://mimir.example.org:8080/prometheus",
+		"--set=prometheus.caSecret=ca,prometheus.tokenSecret=token,prometheus.headers.X-Scope-OrgID=a")
+	for key, object := range o {
+		if text := toJSON(t, object); strings.Contains(key, "opencost") || strings.Contains(text, "OPENCOST_") || key == "CostJob/allocations-hourly" {
+			t.Errorf("%s needs OpenCost", key)
+		}
+	}
+	for _, tc := range []struct{ object, path, want string }{
+		{deployment, `{..env[?(@.name=="PROMETHEUS_HEADERS")].value}`, "X-Scope-OrgID: a\n"},
+		{deployment, `{..env[?(@.name=="PROMETHEUS_BEARER_TOKEN")].valueFrom.secretKeyRef.name} {..volumeMounts[1].mountPath}`, "token /etc/finops/prometheus"},
+		{"CostJob/meters-hourly", "{.spec.type} {.metadata.annotations.*}", "CustomMeterCollection finops-operator-meter-runner"},
+		{"NetworkPolicy/finops-operator-controller-manager", "{.spec.egress[-1].ports[0].port}", "8080"},
+	} {
+		equal(t, tc.object+" "+tc.path, tc.want, o.get(t, tc.object, tc.path))
+	}
+}
+
 func TestChartRejectsInvalidValues(t *testing.T) {
 	for values, want := range map[string]string{
 		"database.secret=db":                  "'secret' not allowed",
@@ -139,6 +158,8 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"opencost.url=opencost:9003":          "/opencost/url",
 		"opencost.url=":                       "set opencost.url or opencost.existingSecret",
 		"opencost.url=http://u:hunter2@host":  "opencost.url contains credentials",
+		"prometheus.url=http://u:hunter2@h":   "prometheus.url contains credentials",
+		"prometheus.tokenSecret=a":            "need prometheus.url",
 
 		"opencost.tokenSecret=a,opencost.useServiceAccountToken=true": "set only one of",
 		"prometheusRule.enabled=true,prometheusRule.disabled={Typo}":  "unknown alerts [Typo]",

@@ -364,6 +364,10 @@ type ResolvedCustomRate struct {
 	// Unit is the CustomMeter's unit.
 	Unit string `json:"unit"`
 
+	// Type is how the CustomMeter is measured: Gauge, Counter or Declared.
+	// +optional
+	Type string `json:"type,omitempty"`
+
 	// Price is the decimal price of one unit, with the margin applied.
 	Price string `json:"price"`
 

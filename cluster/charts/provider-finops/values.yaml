@@ -25,6 +25,8 @@ database:
   tlsSecret: ""
 
 opencost:
+  # Set to false to bill only fees and custom meters. This omits the allocation CostJob.
+  enabled: true
   # OpenCost's base URL.
   url: http://opencost.opencost:9003
   # Secret with the URL, which replaces url. Use it if the URL has a password.
@@ -44,6 +46,23 @@ opencost:
   # Set to true if the multi-tenant operator manages OpenCost.
   tenantOperator: false
 
+prometheus:
+  # Base URL of the query API for CustomMeters, such as http://prometheus-operated.monitoring:9090.
+  url: ""
+  # Secret with the URL under the key "PROMETHEUS_URL", which replaces url. Use it if the
+  # URL has a password.
+  existingSecret: ""
+  # Secret with a bearer token under the key "token".
+  tokenSecret: ""
+  # Send the ServiceAccount tokens of the controller and the meter collector.
+  useServiceAccountToken: false
+  # Secret with the CA of an HTTPS URL under the key "ca.crt".
+  caSecret: ""
+  # Request headers that are not secret, for example {X-Scope-OrgID: tenant}.
+  headers: {}
+  # Secret with one header per line under the key "headers", which replaces headers.
+  headersSecret: ""
+
 costJobs:
   allocations:
     # Disable it only to supply your own: without an allocation CostJob, hours become
@@ -54,6 +73,12 @@ costJobs:
       interval: 1h
   charges:
     # Disable it only to supply your own charge CostJob.
+    enabled: true
+    # Any fields of a CostJob's spec except type.
+    spec:
+      interval: 1h
+  meters:
+    # Collects CustomMeters if prometheus.url or prometheus.existingSecret is set.
     enabled: true
     # Any fields of a CostJob's spec except type.
     spec:
@@ -89,7 +114,8 @@ billingAPI:
       memory: 1Gi
 
 networkPolicy:
-  # Limit egress to the default ports of DNS, the API server, PostgreSQL and OpenCost.
+  # Limit egress to the default ports of DNS, the API server, PostgreSQL, OpenCost and
+  # Prometheus, and to the port of prometheus.url.
   enabled: false
   # Further egress rules, for example [{ports: [{port: 6432}]}].
   extraEgress: []

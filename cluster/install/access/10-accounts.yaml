@@ -18,3 +18,9 @@ kind: ServiceAccount
 metadata:
   name: finops-operator-charge-runner
   namespace: finops-operator-system
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: finops-operator-meter-runner
+  namespace: finops-operator-system

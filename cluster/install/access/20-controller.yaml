@@ -16,6 +16,12 @@ rules:
     resources: [finopsproviders/status, pricebooks/status, costjobs/status, offerings/status, subscriptions/status]
     verbs: [update]
   - apiGroups: [finops.stakater.com]
+    resources: [custommeters] # patch: the finalizer
+    verbs: [list, watch, patch]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
+    verbs: [update]
+  - apiGroups: [finops.stakater.com]
     resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
   - apiGroups: [batch]

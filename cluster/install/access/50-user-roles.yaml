@@ -38,6 +38,42 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: finops-operator-custommeter-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-custommeter-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-custommeter-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [custommeters/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: finops-operator-finopsprovider-admin-role
 rules:
   - apiGroups: [finops.stakater.com]

@@ -52,6 +52,12 @@ spec:
               value: opencost
             - name: OPENCOST_DEPLOYMENT_NAMESPACE
               value: opencost
+            - name: PROMETHEUS_URL # For CustomMeters.
+              valueFrom:
+                secretKeyRef:
+                  name: finops-operator-prometheus-config
+                  key: PROMETHEUS_URL
+                  optional: true
             - name: OPERATOR_IMAGE # Collector image; same as above.
               value: ghcr.io/provider-finops/provider-finops:v0.1.0
             - name: IMAGE_PULL_SECRETS

@@ -1,5 +1,6 @@
 # These policies assume the default ports: 443 or 6443 for the API server, 5432
-# for PostgreSQL, and 9003 or 9090 (proxy) for OpenCost. Add yours if they differ.
+# for PostgreSQL, 9003 or 9090 (proxy) for OpenCost, and 9090 for Prometheus. Add
+# yours if they differ.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -26,6 +27,8 @@ spec:
         - {port: 6443, protocol: TCP}
     - ports: # PostgreSQL
         - {port: 5432, protocol: TCP}
+    - ports: # Prometheus
+        - {port: 9090, protocol: TCP}
 ---
 # Collector pods accept no ingress.
 apiVersion: networking.k8s.io/v1
@@ -49,6 +52,6 @@ spec:
         - {port: 6443, protocol: TCP}
     - ports: # PostgreSQL
         - {port: 5432, protocol: TCP}
-    - ports: # OpenCost
+    - ports: # OpenCost and Prometheus
         - {port: 9003, protocol: TCP}
         - {port: 9090, protocol: TCP}

@@ -63,6 +63,15 @@ spec:
     - expression: variables.creating || variables.after.spec.?lifecycle == variables.before.spec.?lifecycle
       reason: Forbidden
       message: "spec.lifecycle determines when billing ends; leave it unchanged, or ask the platform team to change it"
+    - expression: "variables.creating ? !has(variables.after.spec.quantities) : variables.after.spec.?quantities == variables.before.spec.?quantities"
+      reason: Forbidden
+      message: "spec.quantities determines the bill; ask the platform team to set, change or remove it"
+    - expression: "variables.creating ? !has(variables.after.spec.startsAt) : variables.after.spec.?startsAt == variables.before.spec.?startsAt"
+      reason: Forbidden
+      message: "spec.startsAt determines when billing starts; ask the platform team to set, change or remove it"
+    - expression: "variables.creating ? !has(variables.after.spec.endsAt) : variables.after.spec.?endsAt == variables.before.spec.?endsAt"
+      reason: Forbidden
+      message: "spec.endsAt determines when billing ends; ask the platform team to set, change or remove it"
     - expression: >-
         variables.creating || variables.finalizer in variables.after.metadata.?finalizers.orValue([]) ||
         !(variables.finalizer in variables.before.metadata.?finalizers.orValue([]))

@@ -161,8 +161,12 @@ func TestEveryReason(t *testing.T) {
 			"Degraded":    {"ParentSubscriptionDeactivated", "CircularDependencyDetected", "TargetIsSelfReference", "EndDateReached"},
 		},
 		"Offering": {
-			"Progressing": {"NoActivePricebook", "RequiredOfferingNotFound", "RequiredOfferingNotReady", "ValidationError"},
-			"Degraded":    {"PricebookParseFailed", "CircularDependencyDetected"},
+			"Progressing": {"NoActivePricebook", "RequiredOfferingNotFound", "RequiredOfferingNotReady", "ValidationError", "CustomMeterNotFound"},
+			"Degraded":    {"PricebookParseFailed", "CircularDependencyDetected", "CustomRateMissing", "CustomRateInvalid", "InvalidMonthlyTerms"},
+		},
+		"CustomMeter": {
+			"Progressing": {"NoMeterCollector", "PrometheusUnreachable"},
+			"Degraded":    {"InvalidQuery", "InvalidResult", "LabelMissing", "PrometheusNotConfigured", "TooManyMeters"},
 		},
 		"PriceBook":      {"Degraded": {"PricebookParseFailed"}},
 		"FinOpsProvider": {"Degraded": {"NoValidProviderOption", "OpenCostResourceNotFound", "SyncFailed"}},

@@ -31,7 +31,7 @@ func (c *checker) crds(context.Context) Check {
 	if len(missing) > 0 {
 		return newCheck(Fail, "Install the provider, or select its cluster with --context.", "the API server does not serve %s", strings.Join(missing, ", "))
 	}
-	return newCheck(OK, "", "all five kinds are served")
+	return newCheck(OK, "", "the required kinds are served")
 }
 
 // webhooks creates a Subscription as a dry run, which tests the Service, the network

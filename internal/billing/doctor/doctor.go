@@ -80,6 +80,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"webhooks", "crds", c.webhooks},
 		{"pricebook", "crds", c.priceBook},
 		{"costjobs", "crds", c.costJobs},
+		{"custommeters", "crds", c.customMeters},
 		{"api", "crds", c.apiService},
 		{"schema", "", c.schema},
 		{"missing-hours", "schema", c.missingHours},

@@ -122,13 +122,16 @@ func (c *checker) cannotBill(ctx context.Context) Check {
 	for _, cause := range slices.Sorted(maps.Keys(byCause)) {
 		texts = append(texts, cause+": "+unbilled.Abridge(byCause[cause], shown))
 	}
-	return newCheck(Warn, "Run kubectl describe on each Subscription, and correct its offeringRef or usageSources.", "%s", strings.Join(texts, "; "))
+	return newCheck(Warn, "Run kubectl describe on each Subscription, and correct its offeringRef, usageSources or quantities.", "%s", strings.Join(texts, "; "))
 }
 
 // billingFault returns why a Subscription cannot bill, or "". offering is nil if it does not exist.
 func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offering) string {
 	waiting := s.Status.ActivatedAt == nil
 	invalid := func(w warning.Warning) bool { return w.Reason == warning.ReasonInvalidUsageSource }
+	lacks := func(r warning.Reason) bool {
+		return offering != nil && slices.ContainsFunc(objects.MeterWarnings(s, offering), func(w warning.Warning) bool { return w.Reason == r })
+	}
 	switch {
 	case s.Status.DeactivatedAt != nil || s.DeletionTimestamp != nil:
 		return ""
@@ -139,8 +142,10 @@ func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offe
 			return "not activated (" + ready.Reason + ")"
 		}
 		return "not activated"
-	case offering != nil && len(objects.MeterWarnings(s, offering)) > 0:
+	case lacks(warning.ReasonNoUsageSources):
 		return "the Offering has meters, but there are no usageSources"
+	case lacks(warning.ReasonNoQuantity), lacks(warning.ReasonQuantityIgnored):
+		return "quantities do not match the Offering's declared meters"
 	case meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.TypeUsageUnmatched), slices.ContainsFunc(objects.SubscriptionWarnings(s), invalid):
 		return "a usage source matches nothing"
 	}

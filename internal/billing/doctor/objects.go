@@ -79,11 +79,11 @@ func (c *checker) collectors(ctx context.Context, allocations, meters, idle bool
 	switch {
 	case !meters && len(needs.measured) > 0:
 		return newCheck(Fail, "Create a CostJob of type CustomMeterCollection.", "no CostJob collects the CustomMeters %s", abridge(needs.measured))
-	case !allocations && (needs.builtIn || !needs.custom):
-		return newCheck(Warn, "Create a CostJob of type ResourceCostCollection, unless all Offerings have only fees.", "no CostJob collects usage")
+	case !allocations && needs.builtIn:
+		return newCheck(Warn, "Create a CostJob of type ResourceCostCollection.", "no CostJob collects usage")
 	case !idle && len(needs.sharingIdle) > 0:
 		return newCheck(Warn, "Set collectIdle on the ResourceCostCollection CostJob.", "no CostJob collects the idle cost shared by %s", abridge(needs.sharingIdle))
-	case needs.custom:
+	case needs.custom || !allocations:
 		return newCheck(OK, "", "the collectors are on schedule")
 	}
 	return newCheck(OK, "", "both collectors are on schedule")
@@ -115,6 +115,31 @@ func (c *checker) readNeeds(ctx context.Context) (needs collectionNeeds) {
 		}
 	}
 	return needs
+}
+
+// customMeters finds meters that are not ready, or whose last trial got no answer.
+func (c *checker) customMeters(ctx context.Context) Check {
+	var list v1alpha1.CustomMeterList
+	if err := c.Cluster.List(ctx, &list); meta.IsNoMatchError(err) {
+		return newCheck(Skipped, "To use them, apply or activate their CRD.", "the API server does not serve CustomMeters")
+	} else if err != nil {
+		return unreadable(err)
+	}
+	var faults []string
+	for _, m := range list.Items {
+		switch ready := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.TypeReady); {
+		case ready == nil && c.Now.Sub(m.CreationTimestamp.Add(c.ClockOffset)) > reconcileDelay:
+			faults = append(faults, m.Name+" (not reconciled)")
+		case ready != nil && ready.Status != "True":
+			faults = append(faults, m.Name+" ("+ready.Reason+")")
+		case m.GetCondition(v1alpha1.TypeMeasuring).Reason == v1alpha1.ReasonPrometheusUnreachable:
+			faults = append(faults, m.Name+" ("+v1alpha1.ReasonPrometheusUnreachable+")")
+		}
+	}
+	if len(faults) > 0 {
+		return newCheck(Warn, "Run kubectl describe custommeter. Without conditions, check the controller's RBAC rules.", "cannot measure %s", abridge(faults))
+	}
+	return newCheck(OK, "", "no CustomMeter has a fault")
 }
 
 // costJobFault returns what is wrong with a CostJob, or "".

@@ -45,6 +45,26 @@ func TestStuckDeletions(t *testing.T) {
 	}
 }
 
+// Only Offerings with built-in meters need OpenCost.
+func TestWithoutOpenCost(t *testing.T) {
+	offering := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Name: "disks"}}
+	offering.Spec.Pricing.CustomMeters = []v1alpha1.CustomMeterPricing{{Name: "disk"}}
+	disk := &v1alpha1.CustomMeter{ObjectMeta: metav1.ObjectMeta{Name: "disk"}}
+	for _, want := range []Status{OK, Warn} {
+		c := checker{Installation: Installation{Cluster: fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithObjects(offering, disk,
+			&v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: "charges"}, Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeSubscriptionChargeCollection}},
+			&v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: "meters"}, Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeCustomMeterCollection}},
+		).Build()}}
+		for _, got := range []Check{c.costJobs(t.Context()), c.customMeters(t.Context())} {
+			if got.Status != want {
+				t.Errorf("got %+v, want %s", got, want)
+			}
+		}
+		offering.Spec.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}
+		disk.Report(v1alpha1.NotReady(v1alpha1.ReasonInvalidQuery, ""))
+	}
+}
+
 func TestCannotBill(t *testing.T) {
 	now := metav1.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 	metered := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "basic"}}

@@ -15,8 +15,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
-// RemoveFinalizers removes the provider's finalizers from all Subscriptions and
-// Offerings and reports each to out. It continues after an error.
+// RemoveFinalizers removes the provider's finalizers from all objects
+// and reports each to out. It continues after an error.
 //
 // This ends no Subscription, and a reinstalled controller adds the finalizers back.
 // Objects that were already deleted disappear; the next charge run settles such
@@ -25,6 +25,7 @@ func RemoveFinalizers(ctx context.Context, c client.Client, out io.Writer) error
 	return errors.Join(
 		removeFromKind(ctx, c, "Subscription", v1alpha1.SubscriptionFinalizer, out),
 		removeFromKind(ctx, c, "Offering", v1alpha1.OfferingFinalizer, out),
+		removeFromKind(ctx, c, "CustomMeter", v1alpha1.CustomMeterFinalizer, out),
 	)
 }
 

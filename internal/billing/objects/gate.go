@@ -112,7 +112,7 @@ func GateOffering(o *v1alpha1.Offering) gate.Read[gate.Offering] {
 		CreatedAt:         o.CreationTimestamp.Time,
 		Ready:             o.Status.Ready == "True",
 		AllowedNamespaces: AllowedNamespaces(o),
-		Metered:           len(o.Spec.Pricing.ResourcePricing) > 0,
+		Metered:           len(o.Spec.Pricing.ResourcePricing) > 0 || len(UsageMeters(o)) > 0,
 		SpecJSON:          string(text),
 		Terms:             GateTerms(o.Spec),
 	})

@@ -2,6 +2,7 @@ package objects
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
@@ -59,12 +60,26 @@ func OfferingTerms(o *v1alpha1.Offering) pricing.Terms {
 	if fee := o.Spec.Pricing.SubscriptionFee; fee != nil {
 		t.Fee = &pricing.Fee{Alignment: string(fee.TickAlignment), Period: fee.Period, PriceMicros: money.Micros(fee.PriceMicros), Currency: fee.Currency}
 	}
-	for _, m := range o.Spec.Pricing.ResourcePricing {
-		item := pricing.Item{Meter: meter.Name(m.Name)}
-		if m.Margins != nil {
-			item.Margin = money.Margin{AbsoluteMicros: m.Margins.AbsoluteMicros, FactorMilli: m.Margins.FactorMilli}
-		}
-		t.Items = append(t.Items, item)
+	for i, m := range o.Spec.Pricing.ResourcePricing {
+		t.Items = append(t.Items, pricing.Item{Meter: meter.Name(m.Name), Margin: margin(m.Margins)})
+		t.Monthly = appendTiered(t.Monthly, "resourcePricing", i, meter.Name(m.Name), m.Monthly)
+	}
+	for i, m := range o.Spec.Pricing.CustomMeters {
+		t.Custom = append(t.Custom, pricing.Item{Meter: meter.Name(m.Name), Margin: margin(m.Margins)})
+		t.Monthly = appendTiered(t.Monthly, "customMeters", i, meter.Name(m.Name), m.Monthly)
 	}
 	return t
+}
+
+func appendTiered(to []pricing.Tiered, list string, index int, name meter.Name, terms *v1alpha1.MonthlyTerms) []pricing.Tiered {
+	if terms == nil {
+		return to
+	}
+	tiered := pricing.Tiered{Path: fmt.Sprintf("%s[%d]", list, index), Meter: name}
+	if terms.Tiers != nil {
+		for _, step := range terms.Tiers.Steps {
+			tiered.UpTo = append(tiered.UpTo, string(step.UpTo))
+		}
+	}
+	return append(to, tiered)
 }

@@ -2,6 +2,7 @@ package objects
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
@@ -27,7 +28,15 @@ func SubscriptionWarnings(s *v1alpha1.Subscription) []warning.Warning {
 
 // MeterWarnings returns the warnings that depend on the Subscription's Offering.
 func MeterWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warning {
-	return warning.NoSources(warningSources(s.Spec), UsageMeters(o))
+	found := warning.NoSources(warningSources(s.Spec), UsageMeters(o))
+	if o.Status.ResolvedPricing == nil {
+		return found // The types of its custom meters are not known yet.
+	}
+	given := make([]string, len(s.Spec.Quantities))
+	for i, q := range s.Spec.Quantities {
+		given[i] = string(q.Meter)
+	}
+	return append(found, warning.Quantities(given, publishedMeters(o, true))...)
 }
 
 // EndWarnings warns if the Subscription pays the Offering's fee beyond its end date.
@@ -43,7 +52,8 @@ func EndWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warni
 	return warning.FeeBeyondEnd(terms, tick.ActivePeriod{ActivatedAt: date(start), DeactivatedAt: date(s.Spec.EndsAt)})
 }
 
-// UsageMeters returns the names of an Offering's meters, without the fee.
+// UsageMeters returns the names of the meters of an Offering that usage sources select for:
+// all except the fee and declared meters.
 func UsageMeters(o *v1alpha1.Offering) []string {
 	var names []string
 	for _, m := range o.Spec.Pricing.ResourcePricing {
@@ -51,7 +61,22 @@ func UsageMeters(o *v1alpha1.Offering) []string {
 			names = append(names, string(m.Name))
 		}
 	}
-	return names
+	return append(names, publishedMeters(o, false)...)
+}
+
+// publishedMeters returns an Offering's declared custom meters, or the others. The
+// published price has their types, which are immutable.
+func publishedMeters(o *v1alpha1.Offering, declared bool) []string {
+	if o.Status.ResolvedPricing == nil {
+		return nil
+	}
+	var names []string
+	for _, r := range o.Status.ResolvedPricing.CustomRates {
+		if (meter.Kind(r.Type) == meter.Declared) == declared {
+			names = append(names, r.Meter)
+		}
+	}
+	return slices.Compact(names)
 }
 
 func warningSources(spec v1alpha1.SubscriptionSpec) []warning.Source {

@@ -47,9 +47,9 @@ func TestDoctor(t *testing.T) {
 		})
 	}
 
-	expect("crds=ok webhooks=skipped pricebook=skipped costjobs=skipped api=skipped parked=skipped stuck-deletions=skipped cannot-bill=skipped "+
+	expect("crds=ok webhooks=skipped pricebook=skipped costjobs=skipped custommeters=skipped api=skipped parked=skipped stuck-deletions=skipped cannot-bill=skipped "+
 		"schema=skipped missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped", "--as=unprivileged")
-	expect("webhooks=warn pricebook=fail costjobs=fail parked=ok stuck-deletions=ok cannot-bill=ok")
+	expect("webhooks=warn pricebook=fail costjobs=fail custommeters=ok parked=ok stuck-deletions=ok cannot-bill=ok")
 
 	createNamespaces(t, c, "a")
 	createObject(t, c, "PriceBook", "a/prices", euroPrices, "active: true, ready: 'True'")

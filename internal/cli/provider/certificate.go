@@ -37,7 +37,10 @@ var (
 	billingWebhooks = webhookNames{
 		namespace: "finops-operator-system", service: "finops-operator-webhook-service", tls: "webhook-server-cert",
 		configuration: "finops-operator-validating-webhook-configuration",
-		webhooks:      []string{"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com"},
+		webhooks: []string{
+			"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com",
+			"vcustommeter-v1alpha1.kb.io", "vpricebook-v1alpha1.kb.io",
+		},
 	}
 	// The billing API has no webhooks. Its configuration is the APIService.
 	billingAPINames = webhookNames{

@@ -33,6 +33,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	billingcontroller "github.com/provider-finops/provider-finops/internal/controller/billing"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/custommeter"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/offering"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/subscription"
@@ -137,7 +138,8 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			TargetKinds:             splitNames(f.targetKinds),
 			TargetSameNamespaceOnly: f.targetSameNamespaceOnly,
 		},
-		Bundled: env.multiTenantOperator,
+		Bundled:     env.multiTenantOperator,
+		CustomMeter: custommeter.Settings{Prometheus: env.prometheus, ClockOffset: f.clockOffset},
 		CostJob: costjob.Settings{
 			Image:            env.operatorImage,
 			ImagePullSecrets: env.imagePullSecrets,
@@ -146,6 +148,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			PostgresDSN:      env.postgresDSN,
 			OpenCostURL:      env.openCostURL,
 			OpenCostToken:    env.openCostAuth.Token,
+			Prometheus:       env.prometheus,
 			ClusterID:        env.clusterID,
 			ClusterIdentity:  owner.Identity,
 			DatabaseSchema:   env.databaseSchema,
@@ -159,7 +162,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	var openWebhooks func() error
 	if webhooks != nil {
-		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: businessClock(f.clockOffset)}); err != nil {
+		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: now}); err != nil {
 			return err
 		}
 	}

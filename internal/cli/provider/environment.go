@@ -11,6 +11,7 @@ import (
 	jobs "github.com/provider-finops/provider-finops/internal/billing/config"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
@@ -31,6 +32,7 @@ type environment struct {
 	openCostAuth        opencost.Auth
 	openCostDeployment  string
 	openCostNamespace   string
+	prometheus          prometheus.Config
 	clusterID           string
 	operatorImage       string
 	imagePullSecrets    string
@@ -51,6 +53,7 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 		openCostAuth:        allocation.OpenCostAuth(getenv),
 		openCostDeployment:  getenv("OPENCOST_DEPLOYMENT_NAME"),
 		openCostNamespace:   getenv("OPENCOST_DEPLOYMENT_NAMESPACE"),
+		prometheus:          prometheus.FromEnvironment(getenv),
 		operatorImage:       getenv("OPERATOR_IMAGE"),
 		imagePullSecrets:    getenv("IMAGE_PULL_SECRETS"),
 		multiTenantOperator: getenv("MTO_ENABLED") == "true",
@@ -70,10 +73,17 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 	if err := pods.Err(); err != nil {
 		errs = append(errs, err)
 	}
-	for _, required := range []string{"POSTGRES_CONNECTION_STRING", "OPENCOST_CONNECTION_STRING", "OPENCOST_DEPLOYMENT_NAME", "OPENCOST_DEPLOYMENT_NAMESPACE"} {
-		if getenv(required) == "" {
-			errs = append(errs, fmt.Errorf("environment variable %s must be set", required))
+	required := []string{"POSTGRES_CONNECTION_STRING", "OPENCOST_CONNECTION_STRING", "OPENCOST_DEPLOYMENT_NAME", "OPENCOST_DEPLOYMENT_NAMESPACE"}
+	if e.openCostURL+e.openCostDeployment+e.openCostNamespace == "" && !e.multiTenantOperator {
+		required = required[:1] // An installation without OpenCost.
+	}
+	for _, name := range required {
+		if getenv(name) == "" {
+			errs = append(errs, fmt.Errorf("environment variable %s must be set", name))
 		}
+	}
+	if err := validatePrometheus(e.prometheus); err != nil {
+		errs = append(errs, err)
 	}
 	if u, err := url.Parse(e.openCostURL); e.openCostURL != "" && (err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https")) {
 		errs = append(errs, errors.New("environment variable OPENCOST_CONNECTION_STRING must be a URL such as http://opencost.opencost:9003"))
@@ -99,6 +109,19 @@ func validateOpenCostAuth(a opencost.Auth, base *url.URL) error {
 		}
 	}
 	return a.Validate(base)
+}
+
+// validatePrometheus accepts no settings at all. It requires paths as validateOpenCostAuth does.
+func validatePrometheus(c prometheus.Config) error {
+	if c == (prometheus.Config{}) {
+		return nil
+	}
+	for _, file := range []string{c.TokenFile, c.CAFile} {
+		if file != "" && !path.IsAbs(file) {
+			return errors.New("environment variables PROMETHEUS_BEARER_TOKEN_FILE and PROMETHEUS_CA_FILE must be absolute paths in the controller and the collector pods")
+		}
+	}
+	return c.Validate()
 }
 
 // ownPodName returns POD_NAME, else the host name if the process runs in a pod.

@@ -42,6 +42,21 @@ func TestValidatesCollectorVariables(t *testing.T) {
 			env:    map[string]string{"OPENCOST_BEARER_TOKEN_FILE": "hunter2"},
 			err:    "must be absolute paths",
 		},
+		"WithoutOpenCost": {
+			reason: "OpenCost is optional.",
+			env:    map[string]string{"OPENCOST_CONNECTION_STRING": "", "OPENCOST_DEPLOYMENT_NAME": "", "OPENCOST_DEPLOYMENT_NAMESPACE": "", "PROMETHEUS_URL": "http://prometheus"},
+			want:   collection.Limits{LookbackHours: 5, BackfillHours: 72, ConfirmAfter: 3 * time.Hour},
+		},
+		"PartOfOpenCost": {
+			reason: "One of its variables requires the others.",
+			env:    map[string]string{"OPENCOST_CONNECTION_STRING": ""},
+			err:    "OPENCOST_CONNECTION_STRING must be set",
+		},
+		"PrometheusHeaders": {
+			reason: "They would fail every meter run.",
+			env:    map[string]string{"PROMETHEUS_URL": "http://prometheus", "PROMETHEUS_HEADERS": "tenant"},
+			err:    "PROMETHEUS_HEADERS must be a header",
+		},
 		"SecretMounts": {
 			reason: "A Secret name alone is rejected.",
 			env:    map[string]string{"COLLECTOR_SECRET_MOUNTS": "db-ca"},

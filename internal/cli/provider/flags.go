@@ -233,7 +233,7 @@ Usage:
   provider-finops COMMAND [flags] [arguments]
 
 Modes:
-  controller     Reconcile FinOpsProviders, PriceBooks, CostJobs, Offerings and
+  controller     Reconcile FinOpsProviders, PriceBooks, CostJobs, CustomMeters, Offerings and
                  Subscriptions. This is the default.
   cronjob        Collect allocations from OpenCost into PostgreSQL, then exit.
                  Does not charge. Run by a ResourceCostCollection CostJob.

@@ -34,7 +34,7 @@ type PriceBookRow struct {
 	Currency string `json:"currency"`
 }
 
-// A DatedRow is the version of a PriceBook that is in force from an hour on.
+// A DatedRow is the version of a PriceBook that is in effect from an hour on.
 type DatedRow struct {
 	PriceBookRow
 
@@ -44,7 +44,7 @@ type DatedRow struct {
 // A PriceBookSchedule lists the versions of a PriceBook in order of time.
 type PriceBookSchedule []DatedRow
 
-// At returns the version in force at a time, or nil if the schedule is empty.
+// At returns the version in effect at a time, or nil if the schedule is empty.
 func (s PriceBookSchedule) At(t time.Time) *PriceBookRow {
 	for _, row := range slices.Backward(s) {
 		if !row.From.After(t) {

@@ -7,7 +7,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/meters"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/custommeter"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/finopsprovider"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/offering"
@@ -39,6 +41,9 @@ type Settings struct {
 
 	// CostJob configures the collector pods.
 	CostJob costjob.Settings
+
+	// CustomMeter configures the trial of queries.
+	CustomMeter custommeter.Settings
 }
 
 // Setup adds all controllers to the manager. All CRDs must be installed.
@@ -57,6 +62,10 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 type controllerGroup struct {
 	kinds []schema.GroupVersionKind
 	setup func() error
+
+	// optional is true if billing must go on while the group's CRDs or RBAC rules are
+	// missing, as after an upgrade of only the image.
+	optional bool
 }
 
 // controllerGroups returns all groups. The Offering and Subscription controllers
@@ -65,6 +74,8 @@ type controllerGroup struct {
 // The optional afterSetup runs once that group is set up.
 func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterSetup func() error) []controllerGroup {
 	s.CostJob.OpenCost = s.OpenCost
+	meterGate := meters.NewGate()
+	s.Offering.Meters = meterGate
 	named := func(name string, setup func() error) func() error {
 		return func() error { return errors.Wrapf(setup(), "cannot set up %s", name) }
 	}
@@ -90,7 +101,7 @@ func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterS
 		{
 			kinds: []schema.GroupVersionKind{v1alpha1.PriceBookGroupVersionKind},
 			setup: named(pricebook.Name, func() error {
-				return pricebook.Setup(mgr, o, pricebook.Settings{OpenCost: s.OpenCost, Namespaces: s.PriceBookNamespaces})
+				return pricebook.Setup(mgr, o, pricebook.Settings{OpenCost: s.OpenCost, Namespaces: s.PriceBookNamespaces, Meters: meterGate, Mirror: s.Mirror})
 			}),
 		},
 		{
@@ -108,6 +119,14 @@ func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterS
 				func() error { return restore.Setup(mgr, restore.PollInterval) },
 				afterSetup,
 			),
+		},
+		{
+			kinds: []schema.GroupVersionKind{v1alpha1.CustomMeterGroupVersionKind, v1alpha1.OfferingGroupVersionKind, v1alpha1.CostJobGroupVersionKind},
+			setup: named(custommeter.Name, func() error {
+				defer meterGate.Open()
+				return custommeter.Setup(mgr, o, s.Mirror, s.CustomMeter)
+			}),
+			optional: true,
 		},
 	}
 }

@@ -44,6 +44,12 @@ func SetupAsServed(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, 
 	var waiting []controllerGroup
 	missing := map[schema.GroupVersionKind]bool{}
 	for _, p := range controllerGroups(mgr, o, s, afterSetup) {
+		if p.optional {
+			if err := setupOptional(ctx, mgr, o.Logger, p); err != nil {
+				return err
+			}
+			continue
+		}
 		absent, err := unserved(mgr.GetRESTMapper(), p.kinds)
 		if err != nil {
 			return err

@@ -90,7 +90,7 @@ func pollHook(k Kind) managed.PollIntervalHook {
 		if k.Poll != nil {
 			common = k.Poll(mg, common)
 		}
-		return jitter(mg, common)
+		return k.Requeue.limit(mg, jitter(mg, common))
 	}
 }
 

@@ -66,7 +66,7 @@ func (cfg Config) converged(ctx context.Context) ([]string, error) {
 // versions returns the resourceVersions of all FinOps objects by UID.
 func (cfg Config) versions(ctx context.Context) (map[string]string, error) {
 	versions := map[string]string{}
-	for _, kind := range []string{"FinOpsProvider", "PriceBook", "CostJob", "Offering", "Subscription"} {
+	for _, kind := range []string{"FinOpsProvider", "PriceBook", "CostJob", "CustomMeter", "Offering", "Subscription"} {
 		l := &metav1.PartialObjectMetadataList{}
 		l.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
 		if err := cfg.API.List(ctx, l); err != nil {

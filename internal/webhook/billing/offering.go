@@ -31,12 +31,15 @@ func (v *offerings) handler() *handler {
 	}
 }
 
-// create rejects an Offering that would complete a cycle. A stale cache is
-// acceptable, because the controller detects any cycle missed here.
+// create rejects an Offering with invalid monthly terms, or that would complete a cycle.
+// A stale cache is acceptable, because the controller detects any cycle missed here.
 func (v *offerings) create(ctx context.Context, req admission.Request) (denial, error) {
 	o := &v1alpha1.Offering{}
 	if err := decode(req.Object, req, o); err != nil {
 		return denial{}, err
+	}
+	if failure := objects.OfferingTerms(o).CheckMonthly(); failure.Reason != "" {
+		return denial{string(failure.Reason), failure.Message}, nil
 	}
 	verdict, err := offer.Acyclic(objects.OfferingView(o), v.required(ctx))
 	return denial{string(verdict.Reason), verdict.Message}, err

@@ -5,15 +5,14 @@
 // earlier feedback and can be disabled. References to missing objects are
 // admitted, so that manifests can be applied in any order.
 //
-// Only the creation of Offerings and Subscriptions and the deletion of Offerings
-// can be rejected, and a failed read rejects them. Updates, status writes and
-// finalizer removal must work during an outage, so warnings about edits and about
-// PriceBooks come from a separate webhook that fails open. The only edit that it
-// rejects is an end date in the past.
+// Only the creation of Offerings, Subscriptions and CustomMeters and the deletion of
+// Offerings and CustomMeters depend on the webhooks, and a failed read rejects them.
+// Updates, status writes and finalizer removal must work during an outage, so the
+// webhooks for warnings and for PriceBooks fail open. The only edit of a Subscription
+// that they reject is an end date in the past.
 package billing
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"sync/atomic"
@@ -31,6 +30,8 @@ import (
 const (
 	OfferingPath     = "/validate-finops-stakater-com-v1alpha1-offering"
 	SubscriptionPath = "/validate-finops-stakater-com-v1alpha1-subscription"
+	CustomMeterPath  = "/validate-finops-stakater-com-v1alpha1-custommeter"
+	PriceBookPath    = "/validate-finops-stakater-com-v1alpha1-pricebook"
 	WarningsPath     = "/warn-finops-stakater-com-v1alpha1"
 )
 
@@ -62,15 +63,20 @@ func Setup(mgr ctrl.Manager, s Settings) error {
 // starts. Validation requests are rejected until open is called. The manager
 // reports ready in the meantime, because the CRDs are not served yet.
 func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
+	if s.Clock == nil {
+		s.Clock = clock.RealClock{}
+	}
 	offerings := &offerings{cache: mgr.GetClient(), live: mgr.GetAPIReader(), guard: s.Guard}
 	subscriptions := &subscriptions{cache: mgr.GetClient(), detectParentCycles: s.DetectParentCycles}
 	d, warnings := &startupGuard{}, admission.HandlerFunc(admitWithWarnings)
 
-	dates := endDates{clock: cmp.Or[clock.PassiveClock](s.Clock, clock.RealClock{}), live: mgr.GetAPIReader()}
+	dates := endDates{clock: s.Clock, live: mgr.GetAPIReader()}
 	server := mgr.GetWebhookServer()
 	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
 	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(dates.wrap(warnOverlaps(mgr.GetClient(), subscriptions.handler())))})
+	server.Register(CustomMeterPath, &admission.Webhook{Handler: d.wrap((&customMeters{cache: mgr.GetClient(), live: mgr.GetAPIReader()}).handler())})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
+	server.Register(PriceBookPath, &admission.Webhook{Handler: &priceBooks{live: mgr.GetAPIReader(), clock: s.Clock}, RecoverPanic: new(bool)})
 	server.Register(WarningsPath, &admission.Webhook{Handler: dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {

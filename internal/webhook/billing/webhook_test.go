@@ -150,7 +150,7 @@ func TestShippedConfiguration(t *testing.T) {
 	got := make([]webhookRule, 0, len(hook.Webhooks))
 	for _, h := range hook.Webhooks {
 		policy := admissionregistrationv1.Fail
-		if *h.ClientConfig.Service.Path == billingwebhook.WarningsPath {
+		if path := *h.ClientConfig.Service.Path; path == billingwebhook.WarningsPath || path == billingwebhook.PriceBookPath {
 			policy = admissionregistrationv1.Ignore
 		}
 		if *h.FailurePolicy != policy || *h.SideEffects != admissionregistrationv1.SideEffectClassNone || !slices.Equal(h.AdmissionReviewVersions, []string{"v1"}) {
@@ -169,6 +169,8 @@ func TestShippedConfiguration(t *testing.T) {
 		{"voffering-v1alpha1.kb.io", billingwebhook.OfferingPath, service, []string{"offerings"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
 		{"vsubscription-v1alpha1.kb.io", billingwebhook.SubscriptionPath, service, []string{"subscriptions"}, []admissionregistrationv1.OperationType{"CREATE"}},
 		{"warnings.finops.stakater.com", billingwebhook.WarningsPath, service, []string{"pricebooks", "subscriptions"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
+		{"vcustommeter-v1alpha1.kb.io", billingwebhook.CustomMeterPath, service, []string{"custommeters"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
+		{"vpricebook-v1alpha1.kb.io", billingwebhook.PriceBookPath, service, []string{"pricebooks"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

@@ -13,6 +13,17 @@ control-plane: controller-manager
 app.kubernetes.io/name: finops-operator
 {{- end }}
 
+{{/*
+These return "true" or nothing. They accept the values of an older chart, which
+"helm upgrade --reuse-values" does not merge with the new defaults.
+*/}}
+{{- define "finops.hasOpenCost" -}}
+{{ if dig "enabled" true .Values.opencost }}true{{ end }}
+{{- end }}
+{{- define "finops.hasPrometheus" -}}
+{{ if or (.Values.prometheus).url (.Values.prometheus).existingSecret }}true{{ end }}
+{{- end }}
+
 {{/* The names differ so that an upgrade can switch between the two issuers. */}}
 {{- define "finops.webhookSecret" -}}
 {{ ternary "finops-operator-serving-cert" "webhook-server-cert" .Values.certManager.enabled }}
@@ -51,9 +62,10 @@ the Namespace, which "helm uninstall" would delete along with the user's objects
   {{- range regexSplit "(?m)^---\\s*$" ($root.Files.Get $path) -1 }}
     {{- $plain := fromYaml . }}
     {{- with $plain.Error }}{{ fail (printf "cannot parse %s: %s" $path .) }}{{ end }}
-    {{- if and $plain (ne $plain.kind "Namespace") }}
+    {{- $forOpenCost := eq (dig "metadata" "namespace" "" $plain) "opencost" }}
+    {{- if and $plain (ne $plain.kind "Namespace") (or (not $forOpenCost) (include "finops.hasOpenCost" $root)) }}
       {{- $object := toJson $plain | replace "finops-operator-system" $root.Release.Namespace | fromJson }}
-      {{- if eq (get $plain.metadata "namespace") "opencost" }}
+      {{- if $forOpenCost }}
         {{- $_ := set $object.metadata "namespace" $root.Values.opencost.namespace }}
       {{- end }}
       {{- $_ := merge $object.metadata (dict "labels" (include "finops.labels" $root | fromYaml)) }}

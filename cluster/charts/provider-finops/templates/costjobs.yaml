@@ -1,7 +1,10 @@
-{{- $types := dict "allocations" "ResourceCostCollection" "charges" "SubscriptionChargeCollection" }}
-{{- $accounts := dict "allocations" "finops-operator-allocation-runner" "charges" "finops-operator-charge-runner" }}
-{{- range $name, $job := .Values.costJobs }}
-{{- if $job.enabled }}
+{{- $types := dict "allocations" "ResourceCostCollection" "charges" "SubscriptionChargeCollection" "meters" "CustomMeterCollection" }}
+{{- $accounts := dict "allocations" "finops-operator-allocation-runner" "charges" "finops-operator-charge-runner" "meters" "finops-operator-meter-runner" }}
+{{- $hasSource := dict "allocations" (include "finops.hasOpenCost" .) "charges" true "meters" (include "finops.hasPrometheus" .) }}
+{{- $jobs := dict "meters" (dict "enabled" true "spec" (dict "interval" "1h")) }}
+{{- range $name, $job := .Values.costJobs }}{{ $_ := set $jobs $name $job }}{{ end }}
+{{- range $name, $job := $jobs }}
+{{- if and $job.enabled (get $hasSource $name) }}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob

@@ -1,8 +1,23 @@
 {{- $database := .Values.database }}
 {{- $opencost := .Values.opencost }}
+{{- if not (include "finops.hasOpenCost" .) }}
+  {{- if $opencost.tenantOperator }}{{ fail "opencost.tenantOperator needs opencost.enabled" }}{{ end }}
+  {{- $opencost = dict }}
+{{- end }}
+{{- $prometheus := .Values.prometheus | default dict }}
+{{- if and (not (include "finops.hasPrometheus" .)) (values $prometheus | compact) }}
+  {{- fail "the values under prometheus need prometheus.url or prometheus.existingSecret" }}
+{{- end }}
+{{- if contains "@" ($prometheus.url | default "") }}
+  {{- fail "prometheus.url contains credentials: store the URL in a Secret and set prometheus.existingSecret" }}
+{{- end }}
+{{- if and $prometheus.tokenSecret $prometheus.useServiceAccountToken }}
+  {{- fail "set only one of prometheus.tokenSecret and prometheus.useServiceAccountToken" }}
+{{- end }}
 {{- $mounts := list }}
 {{- with $database.tlsSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/postgres") }}{{ end }}
 {{- with $opencost.caSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/opencost") }}{{ end }}
+{{- with $prometheus.caSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/prometheus") }}{{ end }}
 {{- if and $opencost.tokenSecret $opencost.useServiceAccountToken }}
   {{- fail "set only one of opencost.tokenSecret and opencost.useServiceAccountToken" }}
 {{- end }}
@@ -56,6 +71,7 @@ spec:
                 secretKeyRef:
                   name: {{ $database.existingSecret | quote }}
                   key: {{ $database.existingSecretKey | quote }}
+            {{- if $opencost }}
             - name: OPENCOST_CONNECTION_STRING
               valueFrom:
                 secretKeyRef:
@@ -65,6 +81,45 @@ spec:
               value: {{ $opencost.deployment | quote }}
             - name: OPENCOST_DEPLOYMENT_NAMESPACE
               value: {{ $opencost.namespace | quote }}
+            {{- end }}
+            {{- if $prometheus.existingSecret }}
+            - name: PROMETHEUS_URL
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $prometheus.existingSecret | quote }}
+                  key: PROMETHEUS_URL
+            {{- else if $prometheus.url }}
+            - name: PROMETHEUS_URL
+              value: {{ $prometheus.url | quote }}
+            {{- end }}
+            {{- with $prometheus.tokenSecret }}
+            - name: PROMETHEUS_BEARER_TOKEN
+              valueFrom:
+                secretKeyRef:
+                  name: {{ quote . }}
+                  key: token
+            {{- end }}
+            {{- if $prometheus.useServiceAccountToken }}
+            - name: PROMETHEUS_BEARER_TOKEN_FILE
+              value: /var/run/secrets/kubernetes.io/serviceaccount/token
+            {{- end }}
+            {{- if $prometheus.caSecret }}
+            - name: PROMETHEUS_CA_FILE
+              value: /etc/finops/prometheus/ca.crt
+            {{- end }}
+            {{- if $prometheus.headersSecret }}
+            - name: PROMETHEUS_HEADERS
+              valueFrom:
+                secretKeyRef:
+                  name: {{ $prometheus.headersSecret | quote }}
+                  key: headers
+            {{- else if $prometheus.headers }}
+            - name: PROMETHEUS_HEADERS
+              value: |
+                {{- range $name, $value := $prometheus.headers }}
+                {{ $name }}: {{ $value }}
+                {{- end }}
+            {{- end }}
             - name: OPERATOR_IMAGE
               value: {{ .Values.collectorImage | default (include "finops.image" .) | quote }}
             - name: IMAGE_PULL_SECRETS

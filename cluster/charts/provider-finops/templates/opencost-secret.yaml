@@ -1,4 +1,4 @@
-{{- if not .Values.opencost.existingSecret }}
+{{- if and (include "finops.hasOpenCost" .) (not .Values.opencost.existingSecret) }}
 {{- if contains "@" (.Values.opencost.url | default "") }}
   {{- fail "opencost.url contains credentials: store the URL in a Secret and set opencost.existingSecret" }}
 {{- end }}

@@ -368,6 +368,26 @@ func TestScheduledRates(t *testing.T) {
 	}
 }
 
+// An earlier collector reads a PriceBook without its schedule, which the controller has stored.
+func TestIgnoredScheduleIsRefused(t *testing.T) {
+	w := newFixture(t)
+	w.settings.Limits.LookbackHours = 1
+	w.collect(9)
+	w.list(`WITH due AS (INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, cpu_hour_micros, content_hash)
+		SELECT cluster_id, namespace, name, uid, 2, currency, 35000, 'due' FROM pricebooks RETURNING id)
+		UPDATE current_pricebooks SET schedule = jsonb_build_array(jsonb_build_object('id', pricebook_id, 'currency', 'EUR'),
+			jsonb_build_object('id', due.id, 'currency', 'EUR', 'from', '2026-04-01T11:00:00Z')) FROM due RETURNING ''`)
+	w.list("CREATE FUNCTION keep_row() RETURNS TRIGGER LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'")
+	w.list("CREATE TRIGGER unknown_column BEFORE UPDATE ON current_pricebooks FOR EACH ROW EXECUTE FUNCTION keep_row()")
+	w.collect(10)
+	if err := w.run(t.Context(), 11, nil); err == nil || !strings.Contains(err.Error(), "upgrade the collector image") {
+		t.Errorf("got %v, want the refusal of the database", err)
+	}
+	if got := w.list("SELECT name FROM provider_allocations WHERE hour = '2026-04-01T11:00:00Z'"); len(got) > 0 {
+		t.Errorf("stored %q at the wrong rate", got)
+	}
+}
+
 func TestExecutionHistory(t *testing.T) {
 	w := newFixture(t)
 	w.settings.Limits.LookbackHours = 0

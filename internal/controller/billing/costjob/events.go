@@ -21,6 +21,7 @@ const (
 	reasonRunSilent             event.Reason = "RunSilent"
 	reasonSecretMissing         event.Reason = "MountedSecretMissing"
 	reasonSecretNotAdopted      event.Reason = "SecretNotAdopted"
+	reasonSourceNotConfigured   event.Reason = "SourceNotConfigured"
 )
 
 // A configError prevents the creation of a CronJob until the user fixes it.

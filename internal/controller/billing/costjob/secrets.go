@@ -2,6 +2,7 @@ package costjob
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -13,11 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
-// A credential is a variable that the pods read from a Secret. PostgreSQL and OpenCost
-// have separate Secrets, so that users can supply one without the other.
+// A credential is a variable that the pods read from a Secret. PostgreSQL, OpenCost and
+// Prometheus have separate Secrets, so that users can supply one without the others.
 type credential struct {
 	suffix string // Appended to the CostJob name to name the Secret.
 	key    string // Secret key and variable name.
@@ -27,6 +30,10 @@ var (
 	databaseURL   = credential{"-costjob-secret", "POSTGRES_CONNECTION_STRING"}
 	openCostURL   = credential{"-costjob-opencost", "OPENCOST_CONNECTION_STRING"}
 	openCostToken = credential{openCostURL.suffix, "OPENCOST_BEARER_TOKEN"}
+
+	prometheusURL     = credential{"-costjob-prometheus", prometheus.URLVariable}
+	prometheusToken   = credential{prometheusURL.suffix, prometheus.TokenVariable}
+	prometheusHeaders = credential{prometheusURL.suffix, prometheus.HeadersVariable}
 )
 
 func (c credential) envVar(j *v1alpha1.CostJob) corev1.EnvVar {
@@ -51,26 +58,53 @@ func (c credential) secret(j *v1alpha1.CostJob, value string) *corev1.Secret {
 	}
 }
 
-func (s Settings) sendsToken(j *v1alpha1.CostJob) bool {
-	return s.OpenCostToken != "" && j.Spec.Type != v1alpha1.CostJobTypeSubscriptionChargeCollection
+// A setting is the value of a credential.
+type setting struct {
+	credential
+
+	value string
 }
 
-func (s Settings) openCostSecret(j *v1alpha1.CostJob) *corev1.Secret {
-	secret := openCostURL.secret(j, strings.TrimRight(s.OpenCostURL, "/"))
-	if s.sendsToken(j) {
-		secret.Data[openCostToken.key] = []byte(s.OpenCostToken)
+// source returns the credentials of the server that a CostJob queries, starting with the
+// URL. Charge CostJobs have always had OpenCost's URL, although they do not use it.
+func (s Settings) source(j *v1alpha1.CostJob) []setting {
+	all := []setting{{openCostURL, strings.TrimRight(s.OpenCostURL, "/")}}
+	switch {
+	case j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection:
+		all = []setting{{prometheusURL, s.Prometheus.URL}, {prometheusToken, s.Prometheus.Token}, {prometheusHeaders, s.Prometheus.Headers}}
+	case objects.QueriesOpenCost(j):
+		all = append(all, setting{openCostToken, s.OpenCostToken})
 	}
-	return secret
+	return slices.DeleteFunc(all, func(v setting) bool { return v.value == "" })
+}
+
+// checkSource fails for a CostJob whose server is not configured.
+func (s Settings) checkSource(j *v1alpha1.CostJob) error {
+	switch {
+	case j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection && s.Prometheus.URL == "":
+		return &configError{reasonSourceNotConfigured, "set PROMETHEUS_URL on the controller, or prometheus.url in the chart"}
+	case objects.QueriesOpenCost(j) && s.OpenCostURL == "":
+		return &configError{reasonSourceNotConfigured, "the controller runs without OpenCost; set OPENCOST_CONNECTION_STRING on it, or delete this CostJob"}
+	}
+	return nil
+}
+
+func (s Settings) secrets(j *v1alpha1.CostJob) []*corev1.Secret {
+	secrets := []*corev1.Secret{databaseURL.secret(j, s.PostgresDSN)}
+	for i, v := range s.source(j) {
+		if i == 0 {
+			secrets = append(secrets, v.secret(j, v.value))
+		}
+		secrets[1].Data[v.key] = []byte(v.value)
+	}
+	return secrets
 }
 
 // planSecrets sets p.secrets and p.keptSecrets. Secrets that exist carry their
 // resourceVersion. It bypasses the cache, which would hold every Secret of the
 // cluster.
 func (e *external) planSecrets(ctx context.Context, j *v1alpha1.CostJob, p *plan) error {
-	for _, wanted := range []*corev1.Secret{
-		databaseURL.secret(j, e.settings.PostgresDSN),
-		e.settings.openCostSecret(j),
-	} {
+	for _, wanted := range e.settings.secrets(j) {
 		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
 			return errors.Wrap(err, "cannot set the owner of the Secret")
 		}

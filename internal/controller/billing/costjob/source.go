@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 )
@@ -34,7 +35,7 @@ const (
 // value of the current CronJob, which may be nil.
 func (e *external) dataSource(ctx context.Context, j *v1alpha1.CostJob, current *batchv1.CronJob) (string, error) {
 	set, installation := e.settings.Variables[dataSourceVariable], e.settings.OpenCost
-	if j.Spec.Type == v1alpha1.CostJobTypeSubscriptionChargeCollection || installation.Deployment == "" {
+	if !objects.QueriesOpenCost(j) || !installation.Exists() {
 		apimeta.RemoveStatusCondition(&j.Status.Conditions, typeDataSourceVerified)
 		return set, nil
 	}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/schedule"
 )
@@ -54,6 +55,10 @@ type Settings struct {
 	// OpenCostToken is a bearer token. It is copied into the same Secret, for the
 	// CostJobs that query OpenCost.
 	OpenCostToken string
+
+	// Prometheus is passed to CustomMeterCollection CostJobs: its files by name, and the
+	// rest in a Secret.
+	Prometheus prometheus.Config
 
 	// OpenCost is the Deployment from which the data source is derived. The zero
 	// value disables that.
@@ -147,6 +152,9 @@ func mode(t v1alpha1.CostJobType) string {
 	if t == v1alpha1.CostJobTypeSubscriptionChargeCollection {
 		return "collectionjob"
 	}
+	if t == v1alpha1.CostJobTypeCustomMeterCollection {
+		return "meterjob"
+	}
 
 	return "cronjob"
 }
@@ -157,14 +165,25 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 		{Name: "COSTJOB_NAME", Value: j.Name},
 		{Name: "COSTJOB_NAMESPACE", Value: j.Namespace},
 		databaseURL.envVar(j),
-		openCostURL.envVar(j),
-		{Name: "OPERATOR_IMAGE", Value: s.Image},
-		{Name: "CLUSTER_ID", Value: s.ClusterID},
 	}
-	if s.sendsToken(j) {
-		token := openCostToken.envVar(j)
-		token.ValueFrom.SecretKeyRef.Optional = new(true) // A user's own Secret may have only the URL.
-		env = append(env, token)
+	var optional []corev1.EnvVar
+	for i, v := range s.source(j) {
+		ref := v.envVar(j)
+		if i == 0 {
+			env = append(env, ref)
+			continue
+		}
+		ref.ValueFrom.SecretKeyRef.Optional = new(true) // A user's own Secret may have only the URL.
+		optional = append(optional, ref)
+	}
+	env = append(env, corev1.EnvVar{Name: "OPERATOR_IMAGE", Value: s.Image}, corev1.EnvVar{Name: "CLUSTER_ID", Value: s.ClusterID})
+	env = append(env, optional...)
+	for _, file := range []corev1.EnvVar{
+		{Name: prometheus.TokenFileVariable, Value: s.Prometheus.TokenFile}, {Name: prometheus.CAFileVariable, Value: s.Prometheus.CAFile},
+	} {
+		if file.Value != "" && j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection {
+			env = append(env, file)
+		}
 	}
 	timeouts := []struct {
 		name  string

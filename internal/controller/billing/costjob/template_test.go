@@ -54,6 +54,37 @@ func TestMergeEnv(t *testing.T) {
 	}
 }
 
+func TestMeterJob(t *testing.T) {
+	s := settings()
+	s.OpenCostToken = "hunter2"
+	s.Prometheus.URL, s.Prometheus.Token, s.Prometheus.Headers, s.Prometheus.CAFile = "https://prometheus", "hunter2", "X-Key: hunter2", "/ca.crt"
+	j := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: "meters"}, Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeCustomMeterCollection}}
+	c, err := s.cronJob(j)
+	if err != nil {
+		t.Fatal(err)
+	}
+	data := map[string]string{}
+	for _, secret := range s.secrets(j) {
+		for key, value := range secret.Data {
+			data[secret.Name+"/"+key] = string(value)
+		}
+	}
+	loader := c.Spec.JobTemplate.Spec.Template.Spec.Containers[0]
+	got := map[string]string{"args": strings.Join(loader.Args, " "), "ca": variable(c, "PROMETHEUS_CA_FILE")}
+	for _, v := range loader.Env {
+		if v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil {
+			got[v.Name] = data[v.ValueFrom.SecretKeyRef.Name+"/"+v.ValueFrom.SecretKeyRef.Key]
+		}
+	}
+	want := map[string]string{
+		"args": "--mode=meterjob", "ca": "/ca.crt", "POSTGRES_CONNECTION_STRING": s.PostgresDSN,
+		"PROMETHEUS_URL": "https://prometheus", "PROMETHEUS_BEARER_TOKEN": "hunter2", "PROMETHEUS_HEADERS": "X-Key: hunter2",
+	}
+	if diff := cmp.Diff(want, got); diff != "" || strings.Contains(c.String(), "hunter2") || c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds == nil {
+		t.Errorf("the CronJob must have a deadline and no secret; -want, +got:\n%s", diff)
+	}
+}
+
 // TestSchedulingSettings checks that every interval uses UTC and a five-minute
 // starting deadline. A deadline of seconds misses runs
 // (kubernetes/kubernetes#86647).

@@ -19,6 +19,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/meters"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/warnings"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
@@ -35,6 +36,8 @@ type connector struct {
 	mirror   *mirror.Mirror // Nil without a database.
 	clock    clock.PassiveClock
 	record   event.Recorder
+	meters   *meters.Gate
+	requeue  *reconciler.RequeueHints
 }
 
 // Connect returns a client for one reconcile of one Offering.
@@ -56,15 +59,15 @@ func (e *external) Observe(ctx context.Context, o *v1alpha1.Offering) (managed.E
 		return e.observeDeletion(ctx, o)
 	}
 
-	in := gather(ctx, e.cache, o)
+	in := e.gather(ctx, e.cache, o)
 	d := offer.Decide(in)
 	if d.Publish != nil {
 		// A published price is permanent, so compute it from uncached reads.
-		in = gather(ctx, e.live, o)
+		in = e.gather(ctx, e.live, o)
 		d = offer.Decide(in)
 	}
 	before := o.DeepCopy()
-	report(o, d, e.clock.Now())
+	report(o, d, in.Meters, e.clock.Now())
 	added := setWarnings(o, in)
 	if err := e.statuses.UpdateIfChanged(ctx, o); err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot update the Offering status")

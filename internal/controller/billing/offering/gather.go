@@ -16,16 +16,35 @@ import (
 )
 
 // gather reads what offer.Decide needs to validate and price an Offering: its terms,
-// any prices already published in its status, and the PriceBooks if it bills usage.
-func gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) offer.Input {
+// any prices already published in its status, and the PriceBooks and CustomMeters if it
+// bills usage. It requeues the Offering for the next scheduled change of rates.
+func (e *external) gather(ctx context.Context, reader client.Reader, o *v1alpha1.Offering) offer.Input {
 	in := offer.Input{Self: objects.OfferingView(o), Terms: objects.OfferingTerms(o), Lookup: objects.OfferingLookup(ctx, reader)}
 	if p := o.Status.ResolvedPricing; p != nil {
-		in.Published = &offer.Published{Units: published(p), Message: messageOf(o, v1alpha1.TypePricingResolved)}
+		in.Published = &offer.Published{Units: published(p), Custom: publishedCustom(p), Message: messageOf(o, v1alpha1.TypePricingResolved)}
 	}
-	if len(o.Spec.Pricing.ResourcePricing) > 0 {
+	if in.Terms.Metered() {
 		in.Books, in.BooksErr = listPriceBooks(ctx, reader)
 	}
+	if len(in.Terms.Custom) > 0 {
+		in.Meters, in.Deleting, in.MetersErr = e.meters.Catalog(ctx, reader)
+	}
+	now := e.clock.Now()
+	for i, b := range in.Books {
+		if next, scheduled := b.NextChange(now); scheduled && b.Active {
+			e.requeue.Within(o, next.Sub(now))
+		}
+		in.Books[i] = b.At(now)
+	}
 	return in
+}
+
+func publishedCustom(p *v1alpha1.ResolvedPricing) []pricing.CustomPrice {
+	prices := make([]pricing.CustomPrice, len(p.CustomRates))
+	for i, r := range p.CustomRates {
+		prices[i] = pricing.CustomPrice{Meter: meter.Name(r.Meter), Class: r.Class, Price: r.Price, PerMonth: r.Per == v1alpha1.RatePeriodMonth}
+	}
+	return prices
 }
 
 func published(p *v1alpha1.ResolvedPricing) []pricing.UnitPrice {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/index"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/meters"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
@@ -33,6 +34,9 @@ const notReadyPollInterval = time.Minute
 type Settings struct {
 	// Guard selects which dependents block the deletion of an Offering.
 	Guard offer.Guard
+
+	// Meters is closed while CustomMeters cannot be read.
+	Meters *meters.Gate
 }
 
 // Setup adds the Offering controller and its index to the manager. The Subscription
@@ -51,6 +55,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s Settings)
 		Watches(&v1alpha1.Offering{}, handler.EnqueueRequestsFromMapFunc(relatedOfferings(c)), builder.WithPredicates(availabilityChanged())).
 		Watches(&v1alpha1.PriceBook{}, handler.EnqueueRequestsFromMapFunc(meteredOfferings(c)), builder.WithPredicates(priceBookChanged())).
 		Watches(&v1alpha1.Subscription{}, handler.EnqueueRequestsFromMapFunc(offeringOf), builder.WithPredicates(onlyDeletions())).
+		WatchesRawSource(s.Meters.Watch(mgr.GetCache(), offeringsUsing(c))).
 		WatchesRawSource(m.RequeueOnRecovery(allOfferings(c))).
 		Complete(newReconciler(mgr, o, m, s))
 }
@@ -62,6 +67,7 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s S
 		GVK:       v1alpha1.OfferingGroupVersionKind,
 		Finalizer: v1alpha1.OfferingFinalizer,
 		Poll:      poll,
+		Requeue:   &reconciler.RequeueHints{},
 	}
 
 	return reconciler.NewReconciler[*v1alpha1.Offering](mgr, o, kind, statuses, &connector{
@@ -70,6 +76,8 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, s S
 		statuses: statuses,
 		mirror:   m,
 		guard:    s.Guard,
+		meters:   s.Meters,
+		requeue:  kind.Requeue,
 		clock:    o.Clock,
 		record:   reconciler.Recorder(mgr, Name),
 	})
@@ -117,7 +125,24 @@ func meteredOfferings(c client.Reader) handler.MapFunc {
 		}
 		var requests []reconcile.Request
 		for i := range offerings.Items {
-			if o := &offerings.Items[i]; len(o.Spec.Pricing.ResourcePricing) > 0 {
+			if o := &offerings.Items[i]; len(o.Spec.Pricing.ResourcePricing)+len(o.Spec.Pricing.CustomMeters) > 0 {
+				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)})
+			}
+		}
+		return requests
+	}
+}
+
+// offeringsUsing maps a CustomMeter to the Offerings that charge for it.
+func offeringsUsing(c client.Reader) handler.MapFunc {
+	return func(ctx context.Context, m client.Object) []reconcile.Request {
+		offerings := &v1alpha1.OfferingList{}
+		if err := c.List(ctx, offerings, client.UnsafeDisableDeepCopy); err != nil { // A synced cache does not fail.
+			return nil
+		}
+		var requests []reconcile.Request
+		for i := range offerings.Items {
+			if o := &offerings.Items[i]; meters.Uses(o, m.GetName()) || m.GetName() == "" && len(o.Spec.Pricing.CustomMeters) > 0 {
 				requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(o)})
 			}
 		}

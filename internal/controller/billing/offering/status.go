@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/offer"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
@@ -21,9 +22,9 @@ const (
 
 // report applies a decision to the status. Ready and PricingResolved are set
 // together and always agree.
-func report(o *v1alpha1.Offering, d offer.Decision, now time.Time) {
+func report(o *v1alpha1.Offering, d offer.Decision, catalog meter.Catalog, now time.Time) {
 	if d.Publish != nil {
-		o.Status.ResolvedPricing = resolved(o, *d.Publish, now)
+		o.Status.ResolvedPricing = resolved(o, *d.Publish, catalog, now)
 	}
 	if !d.Blocked.Passes() {
 		r := reason(d.Blocked.Reason)
@@ -43,13 +44,21 @@ func reportDeletion(o *v1alpha1.Offering, verdict offer.Verdict) {
 }
 
 // resolved converts a price to status.resolvedPricing.
-func resolved(o *v1alpha1.Offering, p pricing.Price, now time.Time) *v1alpha1.ResolvedPricing {
+func resolved(o *v1alpha1.Offering, p pricing.Price, catalog meter.Catalog, now time.Time) *v1alpha1.ResolvedPricing {
 	r := &v1alpha1.ResolvedPricing{
 		ResolvedAt: metav1.NewTime(now.UTC().Truncate(time.Second)),
 		Meters:     make([]v1alpha1.ResolvedMeter, 0, len(p.Units)),
 	}
 	for _, u := range p.Units {
 		r.Meters = append(r.Meters, v1alpha1.ResolvedMeter{Name: v1alpha1.MeterName(u.Meter), UnitPriceMicros: int64(u.Micros)})
+	}
+	for _, c := range p.Custom {
+		m := catalog[c.Meter]
+		rate := v1alpha1.ResolvedCustomRate{Meter: string(c.Meter), Class: c.Class, Unit: m.Unit, Type: string(m.Kind), Price: c.Price}
+		if c.PerMonth {
+			rate.Per = v1alpha1.RatePeriodMonth
+		}
+		r.CustomRates = append(r.CustomRates, rate)
 	}
 	if fee := o.Spec.Pricing.SubscriptionFee; fee != nil {
 		r.SubscriptionFee = fee.DeepCopy()
@@ -71,6 +80,14 @@ func reason(r offer.Reason) string {
 		return v1alpha1.ReasonNoActivePricebook
 	case offer.PricebookParseFailed:
 		return v1alpha1.ReasonPricebookParseFailed
+	case offer.CustomMeterNotFound:
+		return v1alpha1.ReasonCustomMeterNotFound
+	case offer.CustomRateMissing:
+		return v1alpha1.ReasonCustomRateMissing
+	case offer.CustomRateInvalid:
+		return v1alpha1.ReasonCustomRateInvalid
+	case offer.InvalidMonthlyTerms:
+		return v1alpha1.ReasonInvalidMonthlyTerms
 	case offer.DependentSubscriptionsExist:
 		return v1alpha1.ReasonDependentSubscriptionsExist
 	case offer.DependentOfferingsExist:

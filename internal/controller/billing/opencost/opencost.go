@@ -49,6 +49,9 @@ type Installation struct {
 	MinInterval time.Duration
 }
 
+// Exists is false for an installation without OpenCost.
+func (i Installation) Exists() bool { return i.Deployment != "" }
+
 // minRestartInterval coalesces a burst of edits into one immediate and one later
 // restart; OpenCost takes longer than this to start anyway. It also ensures that
 // each restart changes the value of AnnotationRestartedAt.

@@ -2,6 +2,7 @@ package pricebook
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
@@ -23,13 +24,13 @@ func (t *priceTracker) seed(b *v1alpha1.PriceBook) {
 
 // observe sets status.observedPrices of the active PriceBook. Unusable prices
 // keep the previous values, so that their correction is compared with those.
-func (t *priceTracker) observe(b *v1alpha1.PriceBook) {
+func (t *priceTracker) observe(b *v1alpha1.PriceBook, at time.Time) {
 	t.seed(b)
 	observed := t.last.Load().DeepCopy()
 	if observed == nil {
 		observed = &v1alpha1.ObservedPrices{}
 	}
-	now := objects.PriceBook(b).Prices()
+	now := objects.PriceBook(b).PricesAt(at)
 	observed.Currency = now.Currency
 	if now.Rates != nil {
 		observed.RateMicros = make(map[string]int64, len(now.Rates))

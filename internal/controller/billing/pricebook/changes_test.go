@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -78,7 +79,7 @@ func TestPriceTrackerSkipsUnusableRates(t *testing.T) {
 		want int
 	}{{"0.031", 0}, {"0.04", 0}, {"99999999999999999999", 0}, {"40", 1}, {"40", 0}} {
 		b := &v1alpha1.PriceBook{Spec: v1alpha1.PriceBookSpec{Currency: "EUR", ValuationMode: "currency", Rates: &v1alpha1.PriceRates{CPUHour: step.rate}}}
-		tracker.observe(b)
+		tracker.observe(b, time.Time{})
 		if got := tracker.commit(b); len(got) != step.want {
 			t.Errorf("step %d: got %q, want %d warnings", i, got, step.want)
 		}

@@ -45,7 +45,7 @@ type connector struct {
 
 // Connect returns a client for one reconcile of one PriceBook.
 func (c *connector) Connect(context.Context, *v1alpha1.PriceBook) (managed.TypedExternalClient[*v1alpha1.PriceBook], error) {
-	return &external{connector: c, cache: c.client}, nil
+	return &external{connector: c, cache: c.client, now: c.clock.Now()}, nil
 }
 
 type external struct {
@@ -53,6 +53,7 @@ type external struct {
 
 	cache client.Reader
 	next  plan
+	now   time.Time // Selects the rates in effect.
 }
 
 // A plan carries the result of Observe to Update.
@@ -71,7 +72,7 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 		// candidate, and there is nothing to clean up.
 		return managed.ExternalObservation{}, e.demoteDeleted(ctx, b)
 	}
-	ready := e.validate(b)
+	ready := e.validate(ctx, b)
 	o, err := e.elect(ctx)
 	if err != nil {
 		return managed.ExternalObservation{}, errors.Wrap(err, "cannot elect the active price book")
@@ -79,11 +80,11 @@ func (e *external) Observe(ctx context.Context, b *v1alpha1.PriceBook) (managed.
 	e.next = plan{electionResult: o, ready: ready}
 	if o.won(b) && b.Status.Active {
 		// Warn if the active currency or rates changed sharply.
-		e.prices.observe(b)
+		e.prices.observe(b, e.now)
 		warnings.Record(e.record, b, e.prices.commit(b))
 	}
 
-	if o.won(b) && ready && hasCurrencyRates(b) {
+	if o.won(b) && ready && hasCurrencyRates(b) && e.settings.OpenCost.Exists() {
 		if e.next.pricing, err = e.compare(ctx, b); err != nil {
 			return managed.ExternalObservation{}, err
 		}

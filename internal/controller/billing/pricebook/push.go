@@ -50,7 +50,7 @@ func (e *external) compare(ctx context.Context, b *v1alpha1.PriceBook) (pricingU
 		return pricingUpdate{}, err
 	}
 
-	p := pricingUpdate{document: pricing.Document(b.Name, objects.PriceBook(b).Rates), stored: cm}
+	p := pricingUpdate{document: pricing.Document(b.Name, objects.PriceBook(b).At(e.now).Rates), stored: cm}
 	p.write = cm == nil || !pricing.SameDocument(cm.Data[documentKey], p.document)
 	if cm != nil {
 		_, p.restart = cm.Annotations[opencost.AnnotationRestartPending]

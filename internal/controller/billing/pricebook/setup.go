@@ -18,6 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects/meters"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
@@ -27,11 +29,17 @@ const Name = "pricebook-controller"
 
 // Settings configure the PriceBook controller.
 type Settings struct {
-	// OpenCost is the installation that receives the prices.
+	// OpenCost is the installation that receives the prices. It is zero if there is none.
 	OpenCost opencost.Installation
 
 	// Namespaces restricts the election. Empty means all namespaces.
 	Namespaces []string
+
+	// Meters is closed while CustomMeters cannot be read.
+	Meters *meters.Gate
+
+	// Mirror records scheduled rates in the database. Nil disables that.
+	Mirror *mirror.Mirror
 }
 
 // Setup adds the PriceBook controller to the manager.
@@ -45,27 +53,35 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
 	// The source drains this channel independently of the worker, so a reconcile can
 	// send on it without deadlock or loss.
 	won := make(chan event.TypedGenericEvent[*v1alpha1.PriceBook], 1)
-	documents, err := documentCache(mgr, s.OpenCost)
-	if err != nil {
+	if err := setupSchedules(mgr, o, s.Mirror); err != nil {
 		return err
 	}
 
 	// Concurrent reconciles would run the same election and conflict.
 	o.MaxConcurrentReconciles = 1
 
-	return ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		Named(Name).
 		WithOptions(o.ForControllerRuntime()).
 		For(&v1alpha1.PriceBook{}, builder.WithPredicates(changed())).
 		Watches(&v1alpha1.PriceBook{}, toBooks(mgr.GetClient(), s.Namespaces), builder.WithPredicates(changed())).
 		WatchesRawSource(source.Channel(won, &handler.TypedEnqueueRequestForObject[*v1alpha1.PriceBook]{})).
-		WatchesRawSource(source.Kind(documents, &corev1.ConfigMap{}, toWinner(mgr.GetClient(), s.Namespaces))).
-		Complete(newReconciler(mgr, o, s, func(ctx context.Context, b *v1alpha1.PriceBook) {
-			select {
-			case won <- event.TypedGenericEvent[*v1alpha1.PriceBook]{Object: b}:
-			case <-ctx.Done():
-			}
-		}))
+		Watches(&v1alpha1.PriceBook{}, warnOfEdits(reconciler.Recorder(mgr, Name), o)).
+		WatchesRawSource(s.Meters.Watch(mgr.GetCache(), withCustomRates(mgr.GetClient())))
+	if s.OpenCost.Exists() {
+		documents, err := documentCache(mgr, s.OpenCost)
+		if err != nil {
+			return err
+		}
+		b = b.WatchesRawSource(source.Kind(documents, &corev1.ConfigMap{}, toWinner(mgr.GetClient(), s.Namespaces)))
+	}
+
+	return b.Complete(newReconciler(mgr, o, s, func(ctx context.Context, b *v1alpha1.PriceBook) {
+		select {
+		case won <- event.TypedGenericEvent[*v1alpha1.PriceBook]{Object: b}:
+		case <-ctx.Done():
+		}
+	}))
 }
 
 func newReconciler(mgr ctrl.Manager, o reconciler.Options, s Settings, enqueue func(context.Context, *v1alpha1.PriceBook)) reconcile.Reconciler {

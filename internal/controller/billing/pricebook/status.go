@@ -1,6 +1,7 @@
 package pricebook
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -25,11 +26,21 @@ const (
 	messageValid        = "the rates are valid"
 )
 
-// validate sets the Ready condition and reports whether the rates are valid.
-func (e *external) validate(b *v1alpha1.PriceBook) bool {
+// validate sets the Ready condition and reports whether the rates are valid. It
+// requeues the PriceBook for its next scheduled change.
+func (e *external) validate(ctx context.Context, b *v1alpha1.PriceBook) bool {
 	b.Status.ObservedGeneration = b.Generation
 	book := objects.PriceBook(b)
-	warnings.Record(e.record, b, warnings.SetCondition(&b.Status.Conditions, b.Generation, warning.Rates(book)))
+	found := append(warning.Rates(book), warning.Schedule(book, e.now)...)
+	if book.HasCustomRates() {
+		if catalog, _, err := e.settings.Meters.Catalog(ctx, e.cache); err == nil {
+			found = append(found, warning.CustomRates(book, catalog, e.now)...)
+		}
+	}
+	warnings.Record(e.record, b, warnings.SetCondition(&b.Status.Conditions, b.Generation, found))
+	if next, scheduled := book.NextChange(e.now); scheduled {
+		e.requeue.Within(b, next.Sub(e.now))
+	}
 	note, err := book.Validate()
 	if err != nil {
 		if !meta.IsStatusConditionFalse(b.Status.Conditions, v1alpha1.TypeReady) {

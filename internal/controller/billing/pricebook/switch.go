@@ -115,7 +115,7 @@ func (e *external) demoteDeleted(ctx context.Context, b *v1alpha1.PriceBook) err
 // promote activates a pending PriceBook. All others must be demoted first.
 func (e *external) promote(ctx context.Context, b *v1alpha1.PriceBook) error {
 	b.Status.Active = true
-	e.prices.observe(b)
+	e.prices.observe(b, e.now)
 	b.Report(v1alpha1.Activated(messagePromoted(b)))
 	if err := e.statuses.UpdateIfChanged(ctx, b); err != nil {
 		return errors.Wrapf(err, "cannot promote price book %q", key(b))

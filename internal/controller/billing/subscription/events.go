@@ -124,9 +124,9 @@ func (e *external) recordTermsEvents(before, after *v1alpha1.Subscription, in ga
 	}
 	switch sources := len(after.Spec.UsageSources) > 0; {
 	case sources && !offering.Metered:
-		e.record.Event(after, noUsageBilled("usageSources are given, but the offering has no resourcePricing: no usage is billed"))
+		e.record.Event(after, noUsageBilled("usageSources are given, but the offering has no resourcePricing or measured customMeters: no usage is billed"))
 	case !sources && offering.Metered:
-		e.record.Event(after, noUsageBilled("the offering has resourcePricing, but no usageSources are given: no usage is billed"))
+		e.record.Event(after, noUsageBilled("the offering has resourcePricing or measured customMeters, but no usageSources are given: no usage is billed"))
 	}
 	if in.Self.Parent != nil && in.Overrides(gate.Orphan) {
 		e.record.Event(after, policyOverridden(in.Self.Offering))

@@ -46,7 +46,7 @@ func TestTermsEventsAreEmittedOnce(t *testing.T) {
 	r.awaitState(child, billed)
 	r.awaitState(orphaned, billed)
 
-	want := "usageSources are given, but the offering has no resourcePricing: no usage is billed"
+	want := "usageSources are given, but the offering has no resourcePricing or measured customMeters: no usage is billed"
 	if diff := cmp.Diff(want, r.awaitEvent(child, "NoUsageBilled")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -1,6 +1,10 @@
 package offer
 
 import (
+	"cmp"
+	"maps"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
@@ -13,14 +17,21 @@ type Input struct {
 	// Published is nil until a price is published.
 	Published *Published
 
-	// Books lists all PriceBooks. It is ignored if BooksErr is set.
+	// Books lists all PriceBooks as they are now. It is ignored if BooksErr is set.
 	Books    []pricing.PriceBook
 	BooksErr error
+
+	// Meters lists the CustomMeters, and Deleting those of them that are being deleted.
+	// Both are ignored if MetersErr is set.
+	Meters    meter.Catalog
+	Deleting  map[meter.Name]bool
+	MetersErr error
 }
 
 // Published is the price in an Offering's status.
 type Published struct {
-	Units []pricing.UnitPrice
+	Units  []pricing.UnitPrice
+	Custom []pricing.CustomPrice
 
 	// Message is the pricing condition's message, the only record of which PriceBook
 	// the price came from.
@@ -44,8 +55,12 @@ type Decision struct {
 }
 
 // Decide returns an Offering's readiness and price. The price is published once;
-// later changes to PriceBooks do not affect it.
+// later changes to PriceBooks do not affect it. Custom meters are checked every time,
+// because usage without a meter or a rate would be free.
 func Decide(in Input) Decision {
+	if failure := in.Terms.CheckMonthly(); failure != (pricing.Failure{}) {
+		return in.blocked(Verdict{Reason(failure.Reason), failure.Message}, nil)
+	}
 	verdict, err := requirements(in.Self, in.Lookup)
 	if err != nil {
 		return in.blocked(Verdict{ValidationError, err.Error()}, err)
@@ -54,18 +69,34 @@ func Decide(in Input) Decision {
 		return in.blocked(verdict, nil)
 	}
 
-	if in.Published != nil {
-		changed := in.BooksErr == nil && pricing.PriceChanged(in.Published.Units, in.Terms, in.Books)
-		return Decision{Pricing: pricing.PublishedMessage(in.origin(), changed), Retry: in.BooksErr}
+	if failure := in.checkCustom(); failure != (pricing.Failure{}) {
+		return in.blocked(Verdict{Reason(failure.Reason), failure.Message}, nil)
 	}
-	if in.BooksErr != nil {
-		return in.blocked(Verdict{ValidationError, in.BooksErr.Error()}, in.BooksErr)
+
+	unread := cmp.Or(in.BooksErr, in.MetersErr)
+	if in.Published != nil {
+		changed := in.BooksErr == nil && pricing.PriceChanged(in.Published.Units, in.Published.Custom, in.Terms, in.Books)
+		return Decision{Pricing: pricing.PublishedMessage(in.origin(), changed), Retry: unread}
+	}
+	if unread != nil {
+		return in.blocked(Verdict{ValidationError, unread.Error()}, unread)
 	}
 	price, failure := pricing.Resolve(in.Terms, in.Books)
 	if failure != (pricing.Failure{}) {
 		return in.blocked(Verdict{Reason(failure.Reason), failure.Message}, nil)
 	}
 	return Decision{Pricing: pricing.PublishedMessage(price.Origin, false), Publish: &price}
+}
+
+// checkCustom passes after a failed read. A meter that is being deleted keeps serving the
+// Offerings that already use it.
+func (in Input) checkCustom() pricing.Failure {
+	if len(in.Terms.Custom) == 0 || in.BooksErr != nil || in.MetersErr != nil {
+		return pricing.Failure{}
+	}
+	usable := maps.Clone(in.Meters)
+	maps.DeleteFunc(usable, func(name meter.Name, _ meter.Custom) bool { return in.Deleting[name] && in.Published == nil })
+	return pricing.CheckCustom(in.Terms, usable, in.Books)
 }
 
 func (in Input) blocked(v Verdict, retry error) Decision {

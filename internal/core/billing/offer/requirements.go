@@ -16,6 +16,10 @@ const (
 	RequiredOfferingNotReady   Reason = "RequiredOfferingNotReady"
 	NoActivePricebook          Reason = "NoActivePricebook"
 	PricebookParseFailed       Reason = "PricebookParseFailed"
+	CustomMeterNotFound        Reason = "CustomMeterNotFound"
+	CustomRateMissing          Reason = "CustomRateMissing"
+	CustomRateInvalid          Reason = "CustomRateInvalid"
+	InvalidMonthlyTerms        Reason = "InvalidMonthlyTerms"
 	ValidationError            Reason = "ValidationError" // A read failed, or the terms cannot be priced.
 
 	DependentSubscriptionsExist Reason = "DependentSubscriptionsExist"

@@ -50,6 +50,8 @@ type Terms struct {
 	Offering ref.Key
 	Fee      *Fee
 	Items    []Item
+	Custom   []Item
+	Monthly  []Tiered
 
 	ShareIdle bool
 }
@@ -65,12 +67,18 @@ type Price struct {
 	// Units has one entry per declared meter, in spec order. It is never nil.
 	Units []UnitPrice
 
+	// Custom has one entry per rate of the custom meters.
+	Custom []CustomPrice
+
 	// FeePeriod is the fee's period in its published form, empty without a fee.
 	FeePeriod string
 
 	// Origin identifies the PriceBook and generation that Units came from.
 	Origin string
 }
+
+// Metered reports whether the terms need a PriceBook.
+func (t Terms) Metered() bool { return len(t.Items)+len(t.Custom) > 0 }
 
 // Duplicate fails if a meter is declared twice, because both entries would write
 // the same charge row.
@@ -85,7 +93,8 @@ func (t Terms) Duplicate() Failure {
 	return Failure{}
 }
 
-// Resolve returns an Offering's price, given all PriceBooks. A missing rate is a
+// Resolve returns an Offering's price, given all PriceBooks as they are now; see
+// [PriceBook.At]. [CheckCustom] checks custom meters. A missing built-in rate is a
 // failure: treating it as zero would publish the margin alone as the price.
 func Resolve(t Terms, books []PriceBook) (Price, Failure) {
 	if r := t.Duplicate(); r != (Failure{}) {
@@ -96,7 +105,7 @@ func Resolve(t Terms, books []PriceBook) (Price, Failure) {
 	if t.Fee != nil {
 		price.FeePeriod = CanonicalPeriod(t.Fee.Alignment, t.Fee.Period)
 	}
-	if len(t.Items) == 0 {
+	if !t.Metered() {
 		return price, Failure{}
 	}
 
@@ -119,15 +128,16 @@ func Resolve(t Terms, books []PriceBook) (Price, Failure) {
 		}
 		price.Units = append(price.Units, unit)
 	}
+	price.Custom = t.customPrices(book.Prices().Custom)
 	price.Origin = origin(book)
 	return price, Failure{}
 }
 
 // PriceChanged reports whether the current PriceBooks resolve to unit prices
 // other than the published ones. It returns false if they do not resolve.
-func PriceChanged(published []UnitPrice, t Terms, books []PriceBook) bool {
+func PriceChanged(published []UnitPrice, custom []CustomPrice, t Terms, books []PriceBook) bool {
 	now, failure := Resolve(t, books)
-	return failure == (Failure{}) && !slices.Equal(now.Units, published)
+	return failure == (Failure{}) && (!slices.Equal(now.Units, published) || !slices.Equal(now.Custom, custom))
 }
 
 // ActivePriceBook returns the active currency-mode PriceBook. It returns false if

@@ -192,7 +192,7 @@ func TestPriceChanged(t *testing.T) {
 
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(tc.want, PriceChanged(published, terms, tc.books)); diff != "" {
+			if diff := cmp.Diff(tc.want, PriceChanged(published, nil, terms, tc.books)); diff != "" {
 				t.Errorf("%s\nPriceChanged(...): -want +got:\n%s", tc.reason, diff)
 			}
 		})

@@ -40,10 +40,10 @@ func (b PriceBook) At(t time.Time) PriceBook {
 	return b.apply(t)
 }
 
-// PricesAt returns the prices in force at a time; see [PriceBook.Prices].
+// PricesAt returns the prices in effect at a time; see [PriceBook.Prices].
 func (b PriceBook) PricesAt(t time.Time) Prices { return b.At(t).Prices() }
 
-// Dated are the prices in force from an hour until the next Dated.
+// Dated are the prices in effect from an hour until the next Dated.
 type Dated struct {
 	Prices
 
@@ -71,6 +71,11 @@ func (b PriceBook) NextChange(t time.Time) (time.Time, bool) {
 		}
 	}
 	return time.Time{}, false
+}
+
+// HasCustomRates reports whether the PriceBook lists a custom rate for any time.
+func (b PriceBook) HasCustomRates() bool {
+	return len(b.Custom) > 0 || slices.ContainsFunc(b.Scheduled, func(c Change) bool { return len(c.Custom) > 0 })
 }
 
 func (b PriceBook) changes() []Change {
@@ -106,7 +111,8 @@ func (b PriceBook) checkSchedule() (notes []string, err error) {
 			return nil, fmt.Errorf("%s.from (%s) must be a full UTC hour, such as 2027-06-01T00:00:00Z", path, from)
 		}
 		if first, twice := seen[c.From.Unix()]; twice {
-			return nil, fmt.Errorf("%s.from (%s) repeats scheduled[%d].from; list all rates of one hour in one entry", path, from, first)
+			return nil, fmt.Errorf("%s.from (%s) repeats scheduled[%d].from; list all rates of one hour in one entry, "+
+				`as in {from: "2027-06-01T00:00:00Z", customRates: [{meter: storage, price: "0.09"}, {meter: api-calls, price: "0.0004"}]}`, path, from, first)
 		}
 		seen[c.From.Unix()] = i
 
@@ -135,7 +141,8 @@ func parseCustom(path string, listed []ListedRate) (CustomRates, error) {
 		}
 		source := r.Meter.WithClass(r.Class)
 		if first, twice := seen[source]; twice {
-			return nil, fmt.Errorf("%s[%d] repeats the meter and class of %s[%d] (%q); keep one, or set another class", path, i, path, first, clip(string(source)))
+			return nil, fmt.Errorf("%s[%d] repeats the meter and class of %s[%d] (%q); keep one, or give each its class, "+
+				`as in [{meter: storage, class: ssd, price: "0.10"}, {meter: storage, price: "0.04"}]`, path, i, path, first, clip(string(source)))
 		}
 		seen[source] = i
 		price, err := ParseDecimal(r.Price)

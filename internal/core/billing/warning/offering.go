@@ -34,7 +34,10 @@ func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 // names them in messages.
 func OfferingAt(t pricing.Terms, source string, prices pricing.Prices) []Warning {
 	found := append(feePeriod(t.Fee), tinyFee(t.Fee)...)
-	metered := false
+	metered := len(t.Custom) > 0
+	for _, item := range t.Custom {
+		found = append(found, margin(item, 0)...) // Custom prices are not rounded.
+	}
 	for _, item := range t.Items {
 		if field, ok := pricing.FieldOf(item.Meter); ok {
 			metered = true

@@ -1,6 +1,7 @@
 package warning
 
 import (
+	"fmt"
 	"maps"
 	"strings"
 
@@ -11,17 +12,25 @@ import (
 
 // Rates warns about nonzero rates that are charged as zero.
 func Rates(b pricing.PriceBook) []Warning {
-	if b.Mode != pricing.Currency || b.Rates == nil {
+	if b.Mode != pricing.Currency {
 		return nil
 	}
+	found := roundedToZero("rates", b.Rates)
+	for i, c := range b.Scheduled {
+		found = append(found, roundedToZero(fmt.Sprintf("scheduled[%d].rates", i), c.Rates)...)
+	}
+	return found
+}
+
+func roundedToZero(path string, rates pricing.Rates) []Warning {
 	var found []Warning
 	for _, f := range pricing.Fields() {
 		if !f.Charged() {
 			continue // OpenCost gets it unrounded.
 		}
-		text := b.Rates[f]
+		text := rates[f]
 		if rate, err := pricing.ParseRate(text); err == nil && rate.Rounded && *rate.Micros == 0 {
-			found = append(found, newf(ReasonRateRoundedToZero, `rates.%s %s rounds to 0; the smallest rate that is charged is "0.000001"`, f, quote(text)))
+			found = append(found, newf(ReasonRateRoundedToZero, `%s.%s %s rounds to 0; the smallest rate that is charged is "0.000001"`, path, f, quote(text)))
 		}
 	}
 	return found
@@ -73,7 +82,7 @@ func largeChanges(before, after pricing.Prices, fix string) []Warning {
 		found = append(found, newf(ReasonLargeRateChange,
 			"rates.%s changed tenfold or more, from %s %s to %s; if this is a mistake, %s", f, amount(units(old)), before.Currency, to, fix))
 	}
-	return found
+	return append(found, largeCustomChanges(before, after, fix)...)
 }
 
 // ActiveMarker warns about a failed attempt to mark a PriceBook as the active one: key

@@ -31,6 +31,12 @@ const (
 	ReasonCurrencyChanged          Reason = "CurrencyChanged"
 	ReasonLargeRateChange          Reason = "LargeRateChange"
 	ReasonActiveMarkerIgnored      Reason = "ActiveMarkerIgnored"
+	ReasonUnknownMeter             Reason = "UnknownMeter"
+	ReasonMonthlyCounterRate       Reason = "MonthlyCounterRate"
+	ReasonPastRatesChanged         Reason = "PastRatesChanged"
+	ReasonRateOverridden           Reason = "RateOverridden"
+	ReasonNoQuantity               Reason = "NoQuantity"
+	ReasonQuantityIgnored          Reason = "QuantityIgnored"
 )
 
 // A Warning is the result of a failed check.
