@@ -1,0 +1,2 @@
+// Package meters tests examples/meters on a real Prometheus.
+package meters

@@ -1,0 +1,125 @@
+package meters
+
+import (
+	"math/big"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/measure"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+	"github.com/provider-finops/provider-finops/internal/testkit/promtest"
+)
+
+// quantities are in the meter's unit, by "namespace/pod class".
+type quantities map[string]*big.Rat
+
+var r = big.NewRat
+
+// TestExamples measures one hour of exampleSeries, in which two Prometheus servers
+// and two replicas of kube-state-metrics report everything.
+func TestExamples(t *testing.T) {
+	cases := map[string]struct {
+		reason string
+		want   quantities
+	}{
+		"cpu": {
+			reason: "Only pod cgroups count. A new pod counts from its start until its last scrape, 20 seconds before it ends or the hour does.",
+			want:   quantities{"acme/web": r(1, 2), "batch/job": r(580*45, 10*3600), "data/db-0": r(1800*1+1780*2, 3600)},
+		},
+		"memory": {
+			reason: "The last sample of an ended pod does not count for another five minutes.",
+			want:   quantities{"acme/web": r(2, 1), "batch/job": r(6*10, 60), "data/db-0": r(4*30+8*30, 60)},
+		},
+		"gpu": {
+			reason: "Pods count while they run, with the model of their node, or without one.",
+			want:   quantities{"acme/train NVIDIA-A100-SXM4-80GB": r(4*30, 60), "acme/infer NVIDIA-L4": r(2, 1), "batch/render": r(2*15, 60)},
+		},
+		"cpu-requests": {
+			reason: "Spot takes precedence over the pool. Pod labels and a change of node labels have no effect.",
+			want:   quantities{"acme/web high-memory": r(3, 2), "batch/job spot": r(6*10, 60), "data/db-0": r(4, 1)},
+		},
+		"storage": {
+			reason: "Claims count once they are bound.",
+			want:   quantities{"data ssd": r(100*60+40*30, 60), "data hdd": r(500, 1), "data": r(7, 1)},
+		},
+		"load-balancers": {
+			reason: "A Service counts once it has an address, and once for two addresses.",
+			want:   quantities{"acme": r(60+15, 60)},
+		},
+		"cpu-quota": {
+			reason: "The largest hard limit on requests counts, under either of its names.",
+			want:   quantities{"acme": r(8*30+16*30, 60), "batch": r(5, 2)},
+		},
+		"api-calls": {
+			reason: "Both instances count, one across a restart. Server errors and other jobs do not.",
+			want:   quantities{"acme": r(2*3600+1800+1780, 1)},
+		},
+	}
+
+	server := promtest.Start(t)
+	server.Load(t, exampleSeries()...)
+	client, err := prometheus.New(prometheus.Config{URL: server.URL})
+	must(t, err)
+	files, err := filepath.Glob("../../examples/meters/*.yaml")
+	must(t, err)
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		must(t, err)
+		var example v1alpha1.CustomMeter
+		must(t, yaml.UnmarshalStrict(text, &example))
+		if example.Spec.Declared != nil {
+			continue
+		}
+		tc := cases[example.Name]
+		delete(cases, example.Name)
+		t.Run(example.Name, func(t *testing.T) {
+			definition, err := objects.MeterDefinition(example.Spec.Prometheus)
+			must(t, err)
+			got := measureHour(t, &measure.Meter{Definition: definition, Source: client, Timeout: time.Minute})
+			if diff := cmp.Diff(tc.want, got, cmp.Transformer("", (*big.Rat).RatString)); diff != "" || tc.want == nil {
+				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+	for name := range cases {
+		t.Errorf("there is no example %s", name)
+	}
+}
+
+func measureHour(t *testing.T, m *measure.Meter) quantities {
+	t.Helper()
+	window := series.Window{Start: hour, Minutes: 60}
+	if healthy, err := m.Healthy(t.Context(), window); err != nil || !healthy {
+		t.Errorf("the health query fails: %v", err)
+	}
+	// The exporters' series end ten minutes into the next hour.
+	if healthy, err := m.Healthy(t.Context(), series.Window{Start: window.End(), Minutes: 11}); err != nil || healthy {
+		t.Errorf("the health query misses an outage: %v", err)
+	}
+	got := quantities{}
+	summary, err := m.Usage(t.Context(), window, nil, func(row *series.Row) error {
+		got[strings.TrimSpace(row.String()+" "+row.Class)] = new(big.Rat).Quo(row.Total.Rat(), m.SumPerUnit().Rat())
+		return nil
+	})
+	must(t, err)
+	if summary.Uncounted.Series+summary.Copies.Series > 0 {
+		t.Errorf("unexpected findings: %+v", summary)
+	}
+	return got
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
