@@ -21,7 +21,7 @@ func forecastMutants() []mutant {
 		},
 		{
 			name: "a forecast counts provisional charges twice",
-			file: "internal/billing/report/bill.go",
+			file: "internal/billing/report/estimates.go",
 			old:  "e.Amount -= provisional",
 			new:  "e.Amount -= 0 * provisional",
 			pkg:  "internal/cli/billing",

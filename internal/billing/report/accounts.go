@@ -116,22 +116,29 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 	}
 	m := &membership{closed: month.From.Before(c.closes.firstOpen()), shared: map[string][]*contract.Account{}}
 	m.Record = contract.Record{Period: month, Members: map[string]string{}}
+	recorded := m.closed && c.closes.covering(month).Period.Equal(month.From)
 	if m.closed {
 		through := c.closes[len(c.closes)-1].Period
 		q := c.snapshot.Query("the contracts of "+month.String(), sqlFile("contract_records"), pgx.NamedArgs{"from": month.From, "through": through})
 		if err := postgres.Each(ctx, c.snapshot.Tx, q, func(r *struct{ Record *contract.Record }) error {
-			m.Record = *r.Record
+			m.Record, recorded = *r.Record, true
 			return nil
 		}); err != nil {
 			return nil, err
 		}
-	} else {
-		for i := range c.accounts {
-			// A deleted account can still have Subscriptions whose closing fee is due.
-			if a := &c.accounts[i]; a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.From) {
-				m.Accounts = append(m.Accounts, a.During(month))
-			}
+	}
+	for i := 0; !recorded && i < len(c.accounts); i++ {
+		a := c.accounts[i].During(month)
+		if m.closed { // A later close skipped it, because nothing was due.
+			a.Minimum = nil
 		}
+		// A deleted account can still have Subscriptions whose closing fee is due.
+		if a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.From) {
+			m.Accounts = append(m.Accounts, a)
+		}
+	}
+	if m.Namespaces == nil {
+		m.Namespaces = map[string]string{}
 	}
 	m.Period, m.index, c.months[month.String()] = month, contract.NewIndex(m.Accounts), m
 	return m, nil

@@ -149,7 +149,7 @@ func (c *Contracts) Month(ctx context.Context, q MonthQuery) (*settlement.Contra
 	if q.AsCharged {
 		layers = nil
 	}
-	month.Terms = c.termsUnder(layers)
+	month.Terms = c.termsUnder(m, layers)
 	if err == nil && q.Verified == nil {
 		month.Balances, err = c.balances(ctx)
 	}
@@ -206,29 +206,55 @@ func (c *Contracts) layers(ctx context.Context, month *settlement.Contract, reco
 }
 
 // termsUnder returns the Offerings' monthly terms, as re-ratings have replaced them.
-func (c *Contracts) termsUnder(layers []*rerating.Layer) func(string, meter.Name) settlement.Terms {
-	return func(uid string, source meter.Name) settlement.Terms {
+func (c *Contracts) termsUnder(m *membership, layers []*rerating.Layer) termsFunc {
+	terms := func(uid string, source meter.Name) settlement.Terms {
 		p := c.parties[uid]
 		if p == nil {
 			return settlement.Terms{}
 		}
-		t := settlement.Terms{Monthly: c.terms[[2]string{"", p.offeringUID}][source.Meter()], Offering: p.offeringUID, Namespace: p.namespace}
-		for _, l := range layers {
-			t.Monthly = c.replaced(t.Monthly, l, l.ID, uid, source)
+		// An Offering that is restored has a new uid, but its name and terms stay.
+		return settlement.Terms{Monthly: c.terms[[2]string{"", p.offeringUID}][source.Meter()], Offering: p.offering, Namespace: cmp.Or(m.Namespaces[uid], p.namespace)}
+	}
+	for _, l := range layers {
+		terms = c.replacing(m, terms, l, l.ID)
+	}
+	return func(uid string, source meter.Name) settlement.Terms {
+		t := terms(uid, source)
+		if t.Monthly != nil && t.Monthly.PerAccount() && m.Members[uid] == "" {
+			m.Namespaces[uid] = t.Namespace
 		}
 		return t
 	}
 }
 
-// replaced returns the terms that a layer sets, or else the given ones.
-func (c *Contracts) replaced(terms *contract.Monthly, l *rerating.Layer, id, uid string, source meter.Name) *contract.Monthly {
-	set, listed := c.terms[[2]string{id, c.parties[uid].offering}]
-	_, covered := l.Covered[uid]
-	named := l.Named == nil || slices.ContainsFunc(l.Named, func(m meter.Name) bool { return m.Covers(source) })
-	if listed && named && (covered || l.Covered == nil) && (l.Complete || set[source.Meter()] != nil) {
-		return set[source.Meter()]
+type termsFunc = func(uid string, source meter.Name) settlement.Terms
+
+// replacing returns the terms that a layer sets, or else the earlier ones. Terms of a whole
+// account change for all of its Subscriptions if the layer covers one, or each part would get
+// an allowance of its own.
+func (c *Contracts) replacing(m *membership, earlier termsFunc, l *rerating.Layer, id string) termsFunc {
+	pool := func(uid string) [2]string {
+		p := cmp.Or(c.parties[uid], &party{})
+		return [2]string{p.offering, cmp.Or(m.Members[uid], m.Namespaces[uid], p.namespace)}
 	}
-	return terms
+	pools := map[[2]string]bool{}
+	for uid := range l.Covered {
+		pools[pool(uid)] = true
+	}
+	return func(uid string, source meter.Name) settlement.Terms {
+		t := earlier(uid, source)
+		set, listed := c.terms[[2]string{id, t.Offering}]
+		replacement := set[source.Meter()]
+		named := l.Named == nil || slices.ContainsFunc(l.Named, func(m meter.Name) bool { return m.Covers(source) })
+		if !listed || !named || replacement == nil && !l.Complete {
+			return t
+		}
+		shared := t.Monthly != nil && t.Monthly.PerAccount() || replacement != nil && replacement.PerAccount()
+		if _, covered := l.Covered[uid]; covered || l.Covered == nil || shared && pools[pool(uid)] {
+			t.Monthly = replacement
+		}
+		return t
+	}
 }
 
 // Propose returns a month with more lines, and with the monthly terms that were proposed to
@@ -236,15 +262,12 @@ func (c *Contracts) replaced(terms *contract.Monthly, l *rerating.Layer, id, uid
 func (c *Contracts) Propose(month *settlement.Contract, layer *rerating.Layer, lines []settlement.Line) *settlement.Contract {
 	proposed := *month
 	proposed.Base = slices.Concat(month.Base, lines)
+	m := c.months[month.Period.String()]
 	for _, l := range lines {
-		c.accountOf(c.months[month.Period.String()], l.UID)
+		c.accountOf(m, l.UID)
 	}
-	proposed.Terms = func(uid string, source meter.Name) settlement.Terms {
-		t := month.Terms(uid, source)
-		if layer != nil && c.parties[uid] != nil {
-			t.Monthly = c.replaced(t.Monthly, layer, proposalID, uid, source)
-		}
-		return t
+	if layer != nil {
+		proposed.Terms = c.replacing(m, month.Terms, layer, proposalID)
 	}
 	return &proposed
 }

@@ -186,8 +186,12 @@ func (r *entryReader) projecting(ctx context.Context, expect func(bill.Entry) er
 		return expect
 	}
 	return func(e bill.Entry) error {
+		kind := statement.Charge
+		if e.Estimated {
+			kind = statement.Idle
+		}
 		r.estimate.projected = append(r.estimate.projected, settlement.Line{
-			Kind: statement.Charge, UID: e.Version.UID, Period: r.query.Period.String(), Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
+			Kind: kind, UID: e.Version.UID, Period: r.query.Period.String(), Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
 		})
 		if selected, err := r.address(ctx, &e); !selected {
 			return err

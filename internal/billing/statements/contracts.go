@@ -41,6 +41,16 @@ func (d *draft) attachContracts(ctx context.Context, snap *report.Snapshot, mont
 	if err != nil {
 		return nil, err
 	}
+	moved, err := query[string](ctx, snap, "the minimums", sqlFile("dropped_minimums"), pgx.NamedArgs{"to": d.Month.To, "month": d.Month.String()})
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range moved {
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: ReasonContractNotApplied, Subject: name,
+			Message: "The account had a minimum in this month, but its minimum now starts later, so none applies. To bill it, restore it until the month is closed.",
+		})
+	}
 	own := slices.DeleteFunc(append([]chargeSum{}, charges...), func(c chargeSum) bool { return c.First.Before(d.Month.From) })
 	months, dropped, err := d.contracts.Attach(ctx, months, report.MonthQuery{Period: d.Month, Charges: own, Through: through, AssumedCurrency: d.AssumeCurrency})
 	for _, month := range dropped {

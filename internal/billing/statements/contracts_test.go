@@ -168,3 +168,32 @@ func TestForecastAppliesContracts(t *testing.T) {
 	f.want([]string{fmt.Sprint(whole.Total, *whole.Forecast), fmt.Sprint(own.Total, *own.Forecast)},
 		"map[EUR:1000000000] map[EUR:5796000000]", "map[] map[EUR:6440000000]")
 }
+
+func TestRestoredOfferingKeepsOneAllowance(t *testing.T) {
+	f := newFixture(t)
+	const meters = `[{"name": "cpuHour", "monthly": {"scope": "Account", "included": "20"}}]`
+	f.Account(account{Name: "acme"})
+	f.member("acme-a", "acme", meters, cpu("2027-01-10", 20))
+	b := f.member("acme-b", "acme", meters, cpu("2027-01-10", 20))
+	f.Exec("ALTER TABLE offerings DISABLE TRIGGER USER; ALTER TABLE subscriptions DISABLE TRIGGER USER")
+	f.Exec("UPDATE offerings SET uid = $2 WHERE id = $1", b.VersionID, b.UID)
+	f.Exec("UPDATE subscriptions SET offering_uid = $2 WHERE id = $1", b.VersionID, b.UID)
+	f.want([]string{f.total(report.Scope{}, report.Query{Period: period("2027-01")})}, "200.000000")
+}
+
+func TestSkippedMonthGetsTheContract(t *testing.T) {
+	f := newFixture(t)
+	f.Account(account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "10"}]`})
+	s := f.member("acme-a", "acme", "", cpu("2027-02-10", 1))
+	f.closeAndCompare("2027-02")
+	f.Correction(s, "2027-01", "2027-03", "EUR", 100*unit)
+	f.want(f.closeAndCompare("2027-03"), "acme-a/app 2027-01 correction 100.00", "2027-01 discount contract -10.00", "= acme 90.00")
+}
+
+func TestMovedMinimumDrawsAWarning(t *testing.T) {
+	f := newFixture(t)
+	acme := f.Account(account{Name: "acme", Terms: `"minimum": {"amount": "800", "currency": "EUR"}`})
+	acme.At, acme.Terms = at("2027-02"), `"minimum": {"amount": "1000", "currency": "EUR", "from": "2027-02"}`
+	f.Account(acme)
+	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "ContractNotApplied acme")
+}

@@ -123,11 +123,9 @@ func (a *Account) ExistedAtEndOf(month bill.Period) bool {
 	return a.CreatedAt.Before(month.To) && (a.DeletedAt.IsZero() || !a.DeletedAt.Before(month.To))
 }
 
-// OwesMinimum reports whether the minimum is due for a month in which the account has no
-// charges. It is not for one before the account existed, unless the minimum names its start.
+// OwesMinimum reports whether the minimum is due for a month in which the account has no charges.
 func (a *Account) OwesMinimum(month bill.Period) bool {
-	m := a.Minimum
-	return m != nil && m.Contains(month) && (a.ExistedAtEndOf(month) || m.From != "" && a.DeletedAt.IsZero())
+	return a.Minimum != nil && a.Minimum.Contains(month) && a.ExistedAtEndOf(month)
 }
 
 // A Record holds the inputs of a month's contracts that can change later. A close stores its
@@ -138,6 +136,9 @@ type Record struct {
 
 	// Members maps Subscription uids to account uids, or to "" for those without an account.
 	Members map[string]string `json:"members"`
+
+	// Namespaces identify those of the Subscriptions that share monthly terms without an account.
+	Namespaces map[string]string `json:"namespaces,omitempty"`
 
 	Reratings []string `json:"reratings"` // The ids of those in effect, oldest first.
 }

@@ -88,6 +88,7 @@ func TestAccounts(t *testing.T) {
 		account("successor", "reused", day(3, 1), never),
 		account("mistake", "mistake", day(1, 1), day(2, 10)),
 		account("late", "late", day(1, 1), day(3, 1)),
+		account("recreated", "late", day(3, 1), never),
 		account("one", "shared", day(1, 1), never),
 		{UID: "other", CreatedAt: day(1, 2), Selector: Selector{MatchExpressions: []Requirement{{Key: "tenant", Operator: "In", Values: []string{"shared"}}}}},
 		{UID: "empty"},

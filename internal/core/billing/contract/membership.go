@@ -97,7 +97,7 @@ func (x Index) selecting(labels map[string]string) []*Account {
 // Accounts returns the accounts that a Subscription belongs to in a month, oldest first.
 // More than one is a conflict. They are the first that exist of:
 //
-//  1. those that select the month's labels and were created before the Subscription ended;
+//  1. those that select the month's labels and were created before the month or the Subscription ended;
 //  2. the newest deleted one that selects them and lasted until the month or the Subscription ended;
 //  3. the others that select them;
 //  4. those that select the latest labels.
@@ -106,7 +106,7 @@ func (x Index) Accounts(c Candidate, month bill.Period) []*Account {
 	var current, departed, later []*Account
 	for _, a := range x.selecting(c.InMonth) {
 		switch before := !ended || a.CreatedAt.Before(c.DeactivatedAt); {
-		case a.DeletedAt.IsZero() && before:
+		case a.DeletedAt.IsZero() && before && a.CreatedAt.Before(month.To):
 			current = append(current, a)
 		case a.DeletedAt.IsZero():
 			later = append(later, a)

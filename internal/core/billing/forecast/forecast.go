@@ -62,7 +62,7 @@ func (s Subscription) sampleFrom(earliest time.Time) (bill.Period, bool) {
 }
 
 // Project returns the expected entries of the month after FinalEnd, one per meter and
-// currency or, with byDay, also per day. It can return money.ErrOverflow.
+// currency or, with byDay, also per day. Idle shares are Estimated. It can return money.ErrOverflow.
 func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, error) {
 	rest := bill.Period{From: later(later(month.From, s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.To}
 	fees, err := s.projectFee(split(rest, byDay))
@@ -77,6 +77,9 @@ func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, erro
 	}
 	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), split(rest, byDay))
 	shares, err := s.extrapolate(s.Idle, month.From, split(rest, byDay))
+	for i := range shares {
+		shares[i].Estimated = true
+	}
 	return slices.DeleteFunc(slices.Concat(fees, usage, shares), func(e bill.Entry) bool { return e.Amount == 0 }), cmp.Or(usageErr, err)
 }
 
