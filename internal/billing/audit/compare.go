@@ -168,6 +168,11 @@ func (v *verification) checkHour(ctx context.Context, t *versionSpan, window tim
 		}
 		measured = append(usage.Take(t.usage, window), custom...)
 	}
+	if len(rows) == 0 && len(measured) > 0 {
+		if skip, err := v.sourcesUncertain(ctx, t, window); err != nil || skip {
+			return err
+		}
+	}
 	return v.compare(t, window, expected, measured, rows)
 }
 

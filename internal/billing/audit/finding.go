@@ -52,7 +52,7 @@ var remedies = map[Kind]string{
 	MeterNotCollected: "Check the CustomMeterCollection CostJob. For hours older than MAX_BACKFILL_HOURS, raise it before the next run.",
 	MeterFailed:       "Correct the CustomMeter, Prometheus or the PriceBook. These hours are retried up to MAX_BACKFILL_HOURS.",
 	MeterGivenUp:      "Usage of these hours is not fully billed, and final charges do not change. Invoice it separately.",
-	MeterDoubtful:     "Check whether Prometheus had all data for these hours, and invoice the rest separately.",
+	MeterDoubtful:     "Check whether Prometheus had all data for these hours. A Counter's increases in a gap are billed when samples resume; invoice only the rest separately.",
 	MeterStale:        "Check the events of the CustomMeterCollection CostJob, and that Prometheus has data for these hours.",
 	ChargesMissing:    "No run will write these rows. Restore them from a database backup, or invoice them separately.",
 	Unsettled:         "Check the SubscriptionChargeCollection CostJob and the Subscription's conditions. If the object is gone, restore it or let a charge run settle it.",

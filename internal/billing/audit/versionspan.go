@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -36,6 +38,8 @@ type versionSpan struct {
 
 	// Cached result of rereading the watermark.
 	watermarkChecked, watermarkAdvanced bool
+
+	otherSources []postgres.Hours // Nil until they are needed.
 }
 
 // loadSpans returns the spans ordered by UID and hour. Their number grows with version
@@ -166,4 +170,19 @@ func (v *verification) finalizedDuringCheck(ctx context.Context, t *versionSpan,
 		t.watermarkChecked, t.watermarkAdvanced = true, ok && !through.Before(t.finalEnd)
 	}
 	return t.watermarkAdvanced, nil
+}
+
+// sourcesUncertain reports whether an hour without any row may have been charged under other
+// usage sources than the span's. Only rows name their version, and an hour has the sources
+// of the run that finalized it, which is normally the next.
+func (v *verification) sourcesUncertain(ctx context.Context, t *versionSpan, window time.Time) (uncertain bool, err error) {
+	if _, _, hasFee := t.calculator.Fee(); hasFee {
+		return false, nil
+	}
+	if t.otherSources == nil {
+		t.otherSources, err = postgres.OtherSources(ctx, v.pool, v.ClusterID, t.uid, t.versionID)
+	}
+	return slices.ContainsFunc(t.otherSources, func(h postgres.Hours) bool {
+		return h.First.Before(window.Add(3*hour.Length)) && (h.End.IsZero() || h.End.After(window.Add(hour.Length)))
+	}), err
 }

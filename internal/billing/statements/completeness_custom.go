@@ -19,7 +19,7 @@ import (
 // meterRemedies replace those of package audit that concern OpenCost.
 var meterRemedies = map[audit.Kind]string{
 	audit.HourNotCollected: "Check the CustomMeter's conditions and the events of the CustomMeterCollection CostJob.",
-	audit.HourPartial:      "Compare these hours with Prometheus and invoice the rest separately.",
+	audit.HourPartial:      audit.MeterDoubtful.Remedy(),
 }
 
 // A meterHour is a row of custom_ledger_states.sql: an hour in which a custom meter is in use.
@@ -37,9 +37,7 @@ func (h *meterHour) problem() audit.Kind {
 	switch {
 	case h.Doubt == collection.Missed:
 		return audit.HourGivenUp
-	case h.State == collection.Empty && h.Doubt != "":
-		return audit.HourWithoutUsage
-	case h.State == collection.Final && h.Doubt != "":
+	case (h.State == collection.Final || h.State == collection.Empty) && h.Doubt != "":
 		return audit.HourPartial
 	case h.State == collection.Final, h.State == collection.Empty: // Unlike OpenCost, a healthy meter can have no series.
 		return ""

@@ -33,6 +33,7 @@ func TestCustomMeterBlockers(t *testing.T) {
 		"Open":         {set + "state = 'open'" + oneHour, missing, "CustomMeterCollection"},
 		"Failed":       {set + "state = 'failed'" + oneHour, missing, "CustomMeterCollection"},
 		"GivenUp":      {set + "state = 'failed', doubt = 'missed'" + oneHour, missing, "given up"},
+		"Outage":       {set + "state = 'empty', doubt = 'unhealthy'" + oneHour, missing, "billed when samples resume"},
 		"Doubtful":     {set + "doubt = 'late'" + oneHour, missing, "Prometheus"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -50,9 +51,6 @@ func TestCustomMeterBlockers(t *testing.T) {
 			})
 		})
 	}
-
-	f.Exec(set + "state = 'empty', doubt = 'no_items'" + oneHour)
-	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "NoUsage storage: 2027-01-20T10")
 }
 
 // Memory is not charged, so its mismeasured rows cost nothing.

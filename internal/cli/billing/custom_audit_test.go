@@ -386,3 +386,19 @@ func TestRerateSettlesContracts(t *testing.T) {
 	noError(t, err)
 	wantEqual(t, "", strings.Join(verified.Differences, "\n"))
 }
+
+// The first hour of beta became final without rows, because its usage source had a typo.
+func TestVerifyAfterCorrectedSources(t *testing.T) {
+	db := auditedCluster(t)
+	replaceCharges(db, `DELETE FROM subscription_charges WHERE charge_source = 'cpuHour' AND window_start = '2027-01-20 00:00Z'`)
+	const verify = "verify --from 2027-01-20 --to 2027-01-20T02 --subscription beta/plan"
+	wantTexts(t, auditOutput(t, db, exitFailed, verify), "cpuHour: has no final row")
+	db.Exec(`ALTER TABLE subscriptions DISABLE TRIGGER USER;
+		INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, offering_uid, offering_namespace, offering_name,
+			uid, namespace, name, content_hash, spec) OVERRIDING SYSTEM VALUE
+		SELECT cluster_id, 200, 2, '2027-01-20 01:30Z', activated_at, offering_uid, offering_namespace, offering_name, uid, namespace, name, '200', spec
+		  FROM subscriptions WHERE id = 1;
+		UPDATE subscriptions SET spec = '{"usageSources": [{"namespace": "bta"}]}' WHERE id = 1;
+		UPDATE subscription_charges SET subscription_version_id = 200 WHERE subscription_version_id = 1`)
+	wantTexts(t, auditOutput(t, db, 0, verify), ": 0 differences")
+}

@@ -139,3 +139,9 @@ func NamedSubscriptions(ctx context.Context, db DB, clusterID, namespace, name, 
 		"cluster_id": clusterID, "namespace": namespace, "name": name, "uid": uid,
 	}))
 }
+
+// OtherSources returns the times during which a Subscription had other usage sources than in
+// the given version. A zero time is an open end.
+func OtherSources(ctx context.Context, db DB, clusterID, uid string, versionID int64) ([]Hours, error) {
+	return All[Hours](ctx, db, NewQuery("read the usage sources", sqlFile("other_sources"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "id": versionID}))
+}

@@ -16,11 +16,19 @@ type RecordedMeter struct {
 	Meter     meter.Name
 	VersionID int64
 	Declared  bool
-	Deleted   bool
+	DeletedAt time.Time // Zero while it exists.
 
 	// First is the hour in which a meter of this name was first created. Functions that
 	// take a RecordedMeter start at this hour, so callers may move it.
 	First time.Time
+}
+
+// Collected returns the earlier of end and the end of the last hour that is collected.
+func (m *RecordedMeter) Collected(end time.Time) time.Time {
+	if last := hour.Of(m.DeletedAt).Add(hour.Length); !m.Declared && !m.DeletedAt.IsZero() && last.Before(end) {
+		return last
+	}
+	return end
 }
 
 // RecordedMeters returns the custom meters that a cluster has or had, by name.

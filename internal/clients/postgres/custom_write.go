@@ -41,6 +41,7 @@ type MeasuredHour struct {
 	BookID    int64 // Zero without a PriceBook.
 	VersionID int64
 	UpdatedAt time.Time
+	LastError string
 
 	// SameSource is true if the hour was measured with the spec.prometheus of the run's version.
 	SameSource bool

@@ -42,6 +42,11 @@ func (l loader) planCustomMeters(ctx context.Context, p *plan, snap snapshot) er
 	}
 	backlogs, err := postgres.MeterBacklogs(ctx, l.db.pool, l.db.clusterID, slices.Concat(declared, measured), runHour)
 	for _, b := range backlogs {
+		if slices.ContainsFunc(measured, func(m postgres.RecordedMeter) bool {
+			return m.Meter == b.Meter && !b.First.Before(m.Collected(runHour))
+		}) {
+			continue
+		}
 		progress := p.pinned.Custom[b.Meter]
 		progress.FinalBefore = b.First
 		p.pinned.Custom[b.Meter] = progress
@@ -115,7 +120,7 @@ func (l loader) giveUpOverdue(ctx context.Context, measured []postgres.RecordedM
 			continue
 		}
 		ledger := postgres.MeterLedger{ClusterID: l.db.clusterID, Meter: m.Meter, VersionID: m.VersionID}
-		missed, err := ledger.GiveUp(ctx, l.db.pool, m.First, oldest, l.db.now)
+		missed, err := ledger.GiveUp(ctx, l.db.pool, m.First, m.Collected(oldest), l.db.now)
 		if err != nil {
 			return err
 		}

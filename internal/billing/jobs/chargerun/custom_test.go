@@ -294,3 +294,15 @@ func TestCustomStatementsDoNotGrow(t *testing.T) {
 		t.Errorf("statements by number of Subscriptions: %v", counts)
 	}
 }
+
+// Nothing collects a deleted meter, so the fee of an ended Subscription must not wait for it.
+func TestDeletedMeterDelaysNothing(t *testing.T) {
+	s, data := newMeterScenario(t)
+	data.Meter("lb", meter.Gauge, at(aprilHour(12)))
+	data.Hour("lb", at(aprilHour(12)), collection.Empty, data.Rates(`[{"meter": "lb", "price": "1"}]`))
+	s.queryStrings("UPDATE custom_meters SET deleted_at = '2026-04-01 12:30Z' RETURNING name")
+	s.createOffering("plan", withCustom(fee(v1alpha1.TickAlignmentHourBoundary, "1", 7), "lb", nil))
+	s.createSubscription("user", "plan", aprilHour(12), v1alpha1.UsageSource{Namespace: "app"})
+	s.mustRun(aprilHour(16))
+	s.expectLines("watermarks", s.queryStrings("SELECT to_char(finalized_through AT TIME ZONE 'UTC', 'HH24') FROM subscription_watermarks"), "15")
+}

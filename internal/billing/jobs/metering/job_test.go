@@ -51,7 +51,7 @@ func TestRuns(t *testing.T) {
 	for name, test := range map[string]func(*fixture, *promtest.Server){
 		"Gauge": testGauge, "Edit": testEdit, "SettleDelay": testSettleDelay, "Doubt": testDoubt, "BadMeters": testBadMeters,
 		"GivenUp": testGivenUp, "Deleted": testDeleted, "Slow": testSlow, "Interrupted": testInterrupted, "TooManyMeters": testTooManyMeters,
-		"CounterGap": testCounterGap, "LateSamples": testLateSamples, "Containers": testContainers, "Seeded": testSeeded,
+		"OneSlowHour": testOneSlowHour, "CounterGap": testCounterGap, "LateSamples": testLateSamples, "Containers": testContainers, "Seeded": testSeeded,
 	} {
 		t.Run(name, func(t *testing.T) { test(newFixture(t, server), server) })
 	}
@@ -208,6 +208,21 @@ func testSlow(f *fixture, _ *promtest.Server) {
 
 	f.source, f.settings.Timeouts.HTTPClient = prom, time.Nanosecond
 	f.fail("5h", `meter "z"`, "no complete response in time (1ns); simplify the query")
+}
+
+func testOneSlowHour(f *fixture, _ *promtest.Server) {
+	f.meter("m", gauge("one"))
+	prom := f.source
+	f.source = sourceFunc(func(context.Context, prometheus.Query, func(*series.Series) error) error { return errors.New("down") })
+	f.fail("3h", "down")
+	f.source = sourceFunc(func(ctx context.Context, q prometheus.Query, visit func(*series.Series) error) error {
+		if q.End.Equal(at("1h")) {
+			ctx = expired(ctx)
+		}
+		return prom.Each(ctx, q, visit)
+	})
+	f.fail("3h", "no complete response in time")
+	f.wantHours("m", "0 failed", "1 final 1", "2 final 1", "3 open")
 }
 
 func expired(ctx context.Context) context.Context {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -71,8 +72,8 @@ func (m *meterRun) at(h time.Time) postgres.MeasuredHour { return m.hours[h.Unix
 // collectNext collects one hour and reports whether more are due. A failed hour is no error.
 func (m *meterRun) collectNext(ctx context.Context) (bool, error) {
 	m.due = slices.DeleteFunc(m.due, func(h time.Time) bool {
-		// After a slow failure, the other attempt goes to an hour that has not failed yet.
-		return m.slowFailures >= maxSlowFailures || m.slowFailures > 0 && m.at(h).State == collection.Failed
+		// After a slow failure, the other attempt goes to an hour that has not been slow yet.
+		return m.slowFailures >= maxSlowFailures || m.slowFailures > 0 && wasSlow(m.at(h))
 	})
 	if len(m.due) == 0 {
 		return false, nil
@@ -93,12 +94,18 @@ func (m *meterRun) collectNext(ctx context.Context) (bool, error) {
 	if failure == nil {
 		return true, nil
 	}
-	if errors.Is(failure, measure.ErrTimeout) || errors.Is(failure, series.ErrLimit) {
+	if slices.ContainsFunc(slowErrors, func(slow error) bool { return errors.Is(failure, slow) }) {
 		m.slowFailures++
 	}
 	m.Log.Error(failure, "Cannot collect hour; the next run retries it", "meter", m.ledger.Meter, "hour", h.Format(time.RFC3339))
 	m.outcome.fail(h, failure)
 	return true, m.ledger.Fail(ctx, m.Pool, h, m.bookID(h), failure, m.Started)
+}
+
+var slowErrors = []error{measure.ErrTimeout, series.ErrLimit}
+
+func wasSlow(h postgres.MeasuredHour) bool {
+	return h.State == collection.Failed && slices.ContainsFunc(slowErrors, func(slow error) bool { return strings.Contains(h.LastError, slow.Error()) })
 }
 
 // held reports whether an hour must wait for the one before it. Late samples in a gap move

@@ -48,7 +48,7 @@ func (w *Watcher) readMeters(ctx context.Context, db postgres.DB, now time.Time)
 	if err != nil {
 		return f, err
 	}
-	meters = slices.DeleteFunc(meters, func(m postgres.RecordedMeter) bool { return m.Deleted })
+	meters = slices.DeleteFunc(meters, func(m postgres.RecordedMeter) bool { return !m.DeletedAt.IsZero() })
 	for i, m := range meters {
 		f.existing = append(f.existing, m.Meter)
 		if m.First.Before(oldest) {
