@@ -23,8 +23,10 @@ metadata:
       | `CustomMeter` | usage that Prometheus measures or a Subscription declares |
       | `Offering` | a product with a fee, metered prices and required Offerings |
       | `Subscription` | bills a tenant for an Offering from activation to deactivation |
+      | `SubscriptionSet` | one Subscription in each selected namespace |
+      | `BillingAccount` | a customer with one statement, discounts, a minimum and credits |
 
-      All kinds except FinOpsProvider and CustomMeter are namespaced, so one composite resource can compose a tenant's workloads and
+      Offerings and Subscriptions are namespaced, so one composite resource can compose a tenant's workloads and
       Subscriptions.
 
       The provider needs a DeploymentRuntimeConfig with the PostgreSQL and OpenCost connection settings,

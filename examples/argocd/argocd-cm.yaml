@@ -40,12 +40,14 @@ data:
     -- Reasons that require user action.
     local lasting = {
       CircularDependencyDetected = true,
+      CreditBelowDrawn = true,
       CustomRateInvalid = true,
       CustomRateMissing = true,
       EndDateReached = true,
       InvalidMonthlyTerms = true,
       InvalidQuery = true,
       InvalidResult = true,
+      InvalidSpec = true,
       LabelMissing = true,
       NoValidProviderOption = true,
       NotScheduled = true,
@@ -53,6 +55,7 @@ data:
       ParentSubscriptionDeactivated = true,
       PricebookParseFailed = true,
       PrometheusNotConfigured = true,
+      RestoreUnconfirmed = true,
       SyncFailed = true,
       TargetIsSelfReference = true,
       TooManyMeters = true,
@@ -76,6 +79,9 @@ data:
         and (ready.reason == "NotStarted" or ready.reason == "ParentSubscriptionNotReady") then
       return answer("Healthy", ready)
     end
+    if is("NamespaceConflict", "True") then
+      return answer("Degraded", conditions["NamespaceConflict"])
+    end
     if ready == nil then
       return answer("Progressing", nil, "not reconciled yet")
     end
@@ -94,12 +100,24 @@ data:
     if obj.kind == "CostJob" and (obj.status.lastExecutionStatus == "Failed" or obj.status.lastExecutionStatus == "Error") then
       return {status = "Degraded", message = "the last run failed"}
     end
+    if is("Covered", "False") then
+      -- A set may skip namespaces, and keep Subscriptions that it no longer describes.
+      local covered = conditions["Covered"]
+      for _, e in ipairs(obj.status.exceptions or {}) do
+        if e.reason == "NotActive" or e.reason == "MeteredTwice" then
+          return answer("Degraded", e)
+        end
+      end
+      return answer(covered.reason == "SubscriptionsPending" and "Progressing" or "Healthy", covered)
+    end
     return answer("Healthy", ready)
   resource.customizations.health.finops.stakater.com_Offering: *health
   resource.customizations.health.finops.stakater.com_PriceBook: *health
   resource.customizations.health.finops.stakater.com_CostJob: *health
   resource.customizations.health.finops.stakater.com_CustomMeter: *health
   resource.customizations.health.finops.stakater.com_FinOpsProvider: *health
+  resource.customizations.health.finops.stakater.com_BillingAccount: *health
+  resource.customizations.health.finops.stakater.com_SubscriptionSet: *health
 
   # The example Tenant. Add your own composite resources here.
   resource.customizations.health.platform.example.org_Tenant: *health

@@ -177,6 +177,18 @@ rules:
   - apiGroups: [finops.stakater.com]
     resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts, subscriptionsets]
+    verbs: [list, watch, patch] # patch: the finalizer
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets] # whether a deleted Subscription is recreated
+    verbs: [get]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status, subscriptionsets/status]
+    verbs: [update]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptions] # those of a SubscriptionSet
+    verbs: [create, delete]
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [get, list, watch, create, update]
@@ -320,6 +332,12 @@ rules:
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions, subscriptions/status] # release; costs
     verbs: [patch]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [list]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status] # totals and balances
+    verbs: [patch]
   - apiGroups: [""]
     resources: [events]
     verbs: [create]
@@ -441,6 +459,42 @@ rules:
     verbs: [get]
 ---
 # User-facing roles. They have no bindings by default.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billingaccount-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billingaccount-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billingaccount-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status]
+    verbs: [get]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -658,6 +712,42 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-subscriptionset-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-subscriptionset-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-subscriptionset-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets/status]
     verbs: [get]
 ---
 # Read access to Subscription targets. Bind the first ClusterRole to the

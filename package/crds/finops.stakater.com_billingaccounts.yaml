@@ -397,9 +397,27 @@ spec:
           status:
             description: Status reports totals and credit balances.
             properties:
+              budgetAlerts:
+                description: BudgetAlerts records the budget thresholds whose event
+                  was emitted.
+                properties:
+                  period:
+                    description: Period is the month, such as 2027-01.
+                    type: string
+                  thresholds:
+                    description: Thresholds are percentages of the budget.
+                    items:
+                      format: int32
+                      type: integer
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - period
+                type: object
               conditions:
                 description: |-
-                  Conditions report whether the account can be billed (Ready), whether the month's cost
+                  Conditions report whether the spec is applied (Ready), whether another account selects
+                  one of the namespaces (NamespaceConflict), whether the month's cost
                   is above the budget (BudgetExceeded) and whether the last reconcile succeeded (Synced).
                 items:
                   description: Condition contains details for one aspect of the current
@@ -538,6 +556,11 @@ spec:
                 required:
                 - period
                 type: object
+              recordedUID:
+                description: |-
+                  RecordedUID is the uid under which the account and its credits are recorded. After a
+                  restore from a backup it is that of the original object.
+                type: string
             type: object
         required:
         - spec

@@ -41,7 +41,8 @@ webhooks:
         resources: [subscriptions]
         operations: [CREATE]
         scope: Namespaced
-  # Returns warnings, rejects only an endsAt in the past, and fails open.
+  # Fails open. It returns warnings, and rejects only an endsAt in the past and
+  # invalid BillingAccounts and SubscriptionSets.
   - name: warnings.finops.stakater.com
     admissionReviewVersions: [v1]
     clientConfig:
@@ -57,15 +58,17 @@ webhooks:
     rules:
       - apiGroups: [finops.stakater.com]
         apiVersions: [v1alpha1]
-        resources: [pricebooks, subscriptions]
+        resources: [billingaccounts, pricebooks, subscriptions, subscriptionsets]
         operations: [CREATE, UPDATE]
-        scope: Namespaced
+        scope: "*"
     matchConditions:
       - name: not-being-deleted
         expression: "!has(object.metadata.deletionTimestamp)"
       # New Subscriptions get their warnings from the webhook above.
       - name: pricebook-or-spec-edit
-        expression: "request.resource.resource == 'pricebooks' || (request.operation == 'UPDATE' && object.spec != oldObject.spec)"
+        expression: >-
+          request.resource.resource == 'pricebooks' ||
+          (request.operation == 'UPDATE' ? object.spec != oldObject.spec : request.resource.resource != 'subscriptions')
   - name: vcustommeter-v1alpha1.kb.io
     admissionReviewVersions: [v1]
     clientConfig:

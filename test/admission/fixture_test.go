@@ -56,6 +56,7 @@ func TestPolicies(t *testing.T) {
 	t.Run("Deletion", testDeletion)
 	t.Run("Status", testStatus)
 	t.Run("NamespaceLabel", testNamespaceLabel)
+	t.Run("AccountsAndSets", testAccountsAndSets)
 	t.Run("LegacyReferences", testLegacyReferences)
 	t.Run("ExampleTenant", testExampleTenant)
 	t.Run("TypeChecking", testTypeChecking)

@@ -2,9 +2,12 @@ package admission
 
 import (
 	"flag"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
 const (
@@ -127,4 +130,26 @@ func testNamespaceLabel(t *testing.T) {
 	expect(t, c.SubResource("finalize").Update(t.Context(), betaNamespace()), denied)
 	expect(t, c.Patch(t.Context(), betaNamespace(), mergePatch(t, "metadata: {labels: {app: web}}")), allowed)
 	expect(t, as(t, admin).Patch(t.Context(), betaNamespace(), relabel, client.DryRunAll), allowed)
+
+	move := mergePatch(t, "metadata: {labels: {finops.stakater.com/account: acme}}")
+	expect(t, c.Patch(t.Context(), betaNamespace(), move), "metadata.labels below finops.stakater.com/")
+	expect(t, as(t, admin).Patch(t.Context(), betaNamespace(), move), allowed)
+	expect(t, c.Patch(t.Context(), betaNamespace(), mergePatch(t, "metadata: {labels: {finops.stakater.com/account: null}}")), "metadata.labels below")
+	expect(t, c.Patch(t.Context(), betaNamespace(), mergePatch(t, "metadata: {labels: {app: db}}")), allowed)
+}
+
+// The editor roles are not enough to write an account or a set.
+func testAccountsAndSets(t *testing.T) {
+	for kind, spec := range map[string]string{
+		"BillingAccount":  "spec: {namespaceSelector: {matchLabels: {a: b}}}",
+		"SubscriptionSet": "spec: {namespaceSelector: {}, template: {spec: {offeringRef: {name: a, namespace: b}}}}",
+	} {
+		create := func(user string) error {
+			return as(t, user).Create(t.Context(), object(t, "finops.stakater.com/v1alpha1", kind, spec), client.DryRunAll)
+		}
+		for user, want := range map[string]string{editor: "only the platform writes", platform: allowed} {
+			bind(t, apitest.Client(t), user, "finops-operator-"+strings.ToLower(kind)+"-editor-role", "")
+			expect(t, create(user), want)
+		}
+	}
 }

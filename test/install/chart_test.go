@@ -147,6 +147,18 @@ func TestChartWithPrometheusOnly(t *testing.T) {
 	}
 }
 
+// The Offering must be admitted before the controller runs, and outlive the release.
+func TestChartBillsAllNamespaces(t *testing.T) {
+	o := render(t, "--namespace=billing", "--set=billAllNamespaces.enabled=true")
+	for _, tc := range []struct{ object, path, want string }{
+		{"SubscriptionSet/all-namespaces", "{.spec}", `{"namespaceSelector":{},"template":{"spec":{"offeringRef":{"name":"all-namespaces","namespace":"billing"}}}}`},
+		{"Offering/all-namespaces", `{.metadata.namespace} {.metadata.annotations.helm\.sh/resource-policy} {.metadata.annotations.finops\.stakater\.com/optional-rates}`, "billing keep true"},
+		{webhooks, "{.webhooks[0].matchConditions[0].expression}", "request.operation != 'CREATE' || request.namespace != 'billing' || request.name != 'all-namespaces'"},
+	} {
+		equal(t, tc.object+" "+tc.path, tc.want, o.get(t, tc.object, tc.path))
+	}
+}
+
 func TestChartRejectsInvalidValues(t *testing.T) {
 	for values, want := range map[string]string{
 		"database.secret=db":                  "'secret' not allowed",

@@ -7,6 +7,32 @@ import (
 // BillingAccountFinalizer delays the deletion of a BillingAccount until it is recorded.
 const BillingAccountFinalizer = "billingaccounts.finops.stakater.com/finalizer"
 
+// AnnotationNotRestoredFrom on a BillingAccount is the uid of an earlier account of the same name.
+// It confirms that this one is a new account, whose credits start unused.
+const AnnotationNotRestoredFrom = "finops.stakater.com/not-restored-from"
+
+// TypeNamespaceConflict is True while another BillingAccount selects one of an account's
+// namespaces, and absent otherwise.
+const TypeNamespaceConflict = "NamespaceConflict"
+
+// Reasons for the conditions of a BillingAccount.
+const (
+	// ReasonInvalidSpec on the Ready condition of a BillingAccount or SubscriptionSet means
+	// that the spec is not applied. The message names the field.
+	ReasonInvalidSpec = "InvalidSpec"
+
+	// ReasonCreditBelowDrawn on Ready means that a credit that was drawn on has been
+	// lowered too far, removed or given another currency. The spec is not applied.
+	ReasonCreditBelowDrawn = "CreditBelowDrawn"
+
+	// ReasonRestoreUnconfirmed on Ready means that an earlier account of this name was never
+	// deleted, and nothing shows whether this one continues it. The spec is not applied.
+	ReasonRestoreUnconfirmed = "RestoreUnconfirmed"
+
+	// ReasonSelectedByOtherAccount is the reason of NamespaceConflict.
+	ReasonSelectedByOtherAccount = "SelectedByOtherAccount"
+)
+
 // A Month is a UTC calendar month, such as 2027-01.
 // +kubebuilder:validation:MaxLength=16
 // +kubebuilder:validation:XValidation:rule="self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')",message="must be a month such as 2027-01"
@@ -191,6 +217,11 @@ type AccountBudget struct {
 
 // BillingAccountStatus is the observed state of a BillingAccount.
 type BillingAccountStatus struct {
+	// RecordedUID is the uid under which the account and its credits are recorded. After a
+	// restore from a backup it is that of the original object.
+	// +optional
+	RecordedUID string `json:"recordedUID,omitempty"`
+
 	// MonthToDate is the current month so far, with estimated terms, discounts and credits.
 	// +optional
 	MonthToDate *AccountTotal `json:"monthToDate,omitempty"`
@@ -205,7 +236,12 @@ type BillingAccountStatus struct {
 	// +listMapKey=id
 	Credits []CreditBalance `json:"credits,omitempty"`
 
-	// Conditions report whether the account can be billed (Ready), whether the month's cost
+	// BudgetAlerts records the budget thresholds whose event was emitted.
+	// +optional
+	BudgetAlerts *BudgetAlerts `json:"budgetAlerts,omitempty"`
+
+	// Conditions report whether the spec is applied (Ready), whether another account selects
+	// one of the namespaces (NamespaceConflict), whether the month's cost
 	// is above the budget (BudgetExceeded) and whether the last reconcile succeeded (Synced).
 	// +optional
 	// +listType=map
@@ -213,6 +249,17 @@ type BillingAccountStatus struct {
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:XValidation:rule="self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))",message="must be of times from 1970 on"
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// BudgetAlerts are the thresholds that the cost of one month has reached.
+type BudgetAlerts struct {
+	// Period is the month, such as 2027-01.
+	Period string `json:"period"`
+
+	// Thresholds are percentages of the budget.
+	// +optional
+	// +listType=atomic
+	Thresholds []int32 `json:"thresholds,omitempty"`
 }
 
 // An AccountTotal is what an account owes for one UTC month.

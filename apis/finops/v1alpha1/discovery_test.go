@@ -189,6 +189,8 @@ func TestDiscovery(t *testing.T) {
 		{"pricebooks/status", "PriceBook", true, nil, nil},
 		{"subscriptions", "Subscription", true, finops, nil},
 		{"subscriptions/status", "Subscription", true, nil, nil},
+		{"subscriptionsets", "SubscriptionSet", false, finops, nil},
+		{"subscriptionsets/status", "SubscriptionSet", false, nil, nil},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("served resources: -want, +got:\n%s", diff)

@@ -16,6 +16,7 @@ var (
 	_ resource.ModernManaged = &Subscription{}
 	_ resource.ModernManaged = &CustomMeter{}
 	_ resource.ModernManaged = &BillingAccount{}
+	_ resource.ModernManaged = &SubscriptionSet{}
 
 	_ resource.ManagedList = &FinOpsProviderList{}
 	_ resource.ManagedList = &PriceBookList{}
@@ -24,6 +25,7 @@ var (
 	_ resource.ManagedList = &SubscriptionList{}
 	_ resource.ManagedList = &CustomMeterList{}
 	_ resource.ManagedList = &BillingAccountList{}
+	_ resource.ManagedList = &SubscriptionSetList{}
 )
 
 // GetCondition returns the condition of type t, with status Unknown if absent.
@@ -291,6 +293,47 @@ func (a *BillingAccount) SetWriteConnectionSecretToReference(*xpv2.LocalSecretRe
 
 // GetItems returns the items as managed resources.
 func (l *BillingAccountList) GetItems() []resource.Managed {
+	items := make([]resource.Managed, len(l.Items))
+	for i := range l.Items {
+		items[i] = &l.Items[i]
+	}
+
+	return items
+}
+
+// GetCondition returns the condition of type t, with status Unknown if absent.
+func (s *SubscriptionSet) GetCondition(t xpv2.ConditionType) xpv2.Condition {
+	return runtimeCondition(s.Status.Conditions, t)
+}
+
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
+func (s *SubscriptionSet) SetConditions(c ...xpv2.Condition) {
+	s.Report(fromRuntime(c)...)
+}
+
+// GetManagementPolicies returns nil: management policies are not supported.
+func (s *SubscriptionSet) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
+
+// SetManagementPolicies does nothing.
+func (s *SubscriptionSet) SetManagementPolicies(xpv2.ManagementPolicies) {}
+
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
+func (s *SubscriptionSet) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
+
+// SetProviderConfigReference does nothing.
+func (s *SubscriptionSet) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
+
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
+func (s *SubscriptionSet) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference {
+	return nil
+}
+
+// SetWriteConnectionSecretToReference does nothing.
+func (s *SubscriptionSet) SetWriteConnectionSecretToReference(*xpv2.LocalSecretReference) {}
+
+// GetItems returns the items as managed resources.
+func (l *SubscriptionSetList) GetItems() []resource.Managed {
 	items := make([]resource.Managed, len(l.Items))
 	for i := range l.Items {
 		items[i] = &l.Items[i]

@@ -11,6 +11,10 @@ const OfferingFinalizer = "offerings.finops.stakater.com/finalizer"
 // namespaces whose Subscriptions may activate.
 const AnnotationAllowedNamespaces = "finops.stakater.com/allowed-namespaces"
 
+// AnnotationOptionalRates with the value "true" lets an Offering become ready although the
+// PriceBook lacks the rates of some built-in meters. Those are charged once it has them.
+const AnnotationOptionalRates = "finops.stakater.com/optional-rates"
+
 // OfferingSpec defines the terms of an Offering. It is immutable, including unset
 // fields. To change the terms, create another Offering.
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="offering spec is immutable"

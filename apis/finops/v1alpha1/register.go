@@ -34,6 +34,8 @@ var (
 	SubscriptionGroupVersionKind   = GroupVersion.WithKind("Subscription")
 	CustomMeterGroupVersionKind    = GroupVersion.WithKind("CustomMeter")
 	BillingAccountGroupVersionKind = GroupVersion.WithKind("BillingAccount")
+
+	SubscriptionSetGroupVersionKind = GroupVersion.WithKind("SubscriptionSet")
 )
 
 func addKnownTypes(s *runtime.Scheme) error {
@@ -45,6 +47,7 @@ func addKnownTypes(s *runtime.Scheme) error {
 		&Subscription{}, &SubscriptionList{},
 		&CustomMeter{}, &CustomMeterList{},
 		&BillingAccount{}, &BillingAccountList{},
+		&SubscriptionSet{}, &SubscriptionSetList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
 

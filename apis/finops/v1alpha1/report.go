@@ -51,6 +51,11 @@ func (a *BillingAccount) Report(c ...metav1.Condition) {
 	report(&a.Status.Conditions, a.Generation, c)
 }
 
+// Report sets conditions for the current generation.
+func (s *SubscriptionSet) Report(c ...metav1.Condition) {
+	report(&s.Status.Conditions, s.Generation, c)
+}
+
 // report sets conditions with the given observedGeneration. It is idempotent:
 // lastTransitionTime changes only when a condition's status does.
 func report(into *[]metav1.Condition, generation int64, conditions []metav1.Condition) {

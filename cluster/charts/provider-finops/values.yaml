@@ -84,6 +84,13 @@ costJobs:
     spec:
       interval: 1h
 
+billAllNamespaces:
+  # Install an Offering of the built-in meters at the PriceBook's rates, and a
+  # SubscriptionSet that subscribes every namespace to it. Disabling it ends no Subscription.
+  enabled: false
+  # Limits the namespaces, for example {matchLabels: {stakater.com/tenant: acme}}.
+  namespaceSelector: {}
+
 certManager:
   # Issue the webhook certificate with cert-manager. Otherwise the chart generates
   # one, which is stable only if Helm can read the cluster (not under Argo CD).

@@ -24,6 +24,18 @@ rules:
   - apiGroups: [finops.stakater.com]
     resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts, subscriptionsets]
+    verbs: [list, watch, patch] # patch: the finalizer
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets] # whether a deleted Subscription is recreated
+    verbs: [get]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status, subscriptionsets/status]
+    verbs: [update]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptions] # those of a SubscriptionSet
+    verbs: [create, delete]
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [get, list, watch, create, update]

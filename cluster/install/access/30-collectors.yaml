@@ -33,6 +33,12 @@ rules:
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions, subscriptions/status] # release; costs
     verbs: [patch]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [list]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status] # totals and balances
+    verbs: [patch]
   - apiGroups: [""]
     resources: [events]
     verbs: [create]

@@ -2,6 +2,42 @@
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: finops-operator-billingaccount-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billingaccount-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billingaccount-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: finops-operator-costjob-admin-role
 rules:
   - apiGroups: [finops.stakater.com]
@@ -216,4 +252,40 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-subscriptionset-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-subscriptionset-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-subscriptionset-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [subscriptionsets/status]
     verbs: [get]

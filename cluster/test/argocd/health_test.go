@@ -171,7 +171,10 @@ func TestEveryReason(t *testing.T) {
 		"PriceBook":      {"Degraded": {"PricebookParseFailed"}},
 		"FinOpsProvider": {"Degraded": {"NoValidProviderOption", "OpenCostResourceNotFound", "SyncFailed"}},
 		"CostJob":        {"Degraded": {"NotScheduled"}},
+		"BillingAccount": {"Degraded": {"InvalidSpec", "CreditBelowDrawn", "RestoreUnconfirmed"}},
 		"Tenant":         {"Progressing": {"Creating"}},
+
+		"SubscriptionSet": {"Degraded": {"InvalidSpec"}, "Progressing": {"OfferingNotFound", "OfferingNotReady"}},
 	}
 	for kind, wants := range cases {
 		text := script(t, kind)
@@ -199,6 +202,11 @@ func TestCornerCases(t *testing.T) {
 	failed["status"].(map[string]any)["lastExecutionStatus"] = "Failed"
 	succeeded := object("CostJob", ready, synced)
 	succeeded["status"].(map[string]any)["lastExecutionStatus"] = "Success"
+	set := func(reason, exception string) map[string]any {
+		o := object("SubscriptionSet", ready, synced, [3]string{"Covered", "False", reason})
+		o["status"].(map[string]any)["exceptions"] = []any{map[string]any{"reason": exception}}
+		return o
+	}
 	cases := map[string]struct {
 		reason string
 		object map[string]any
@@ -211,6 +219,10 @@ func TestCornerCases(t *testing.T) {
 		"FailedRun":       {reason: "A failed run needs attention.", object: failed, want: "Degraded"},
 		"SucceededRun":    {reason: "A successful run is healthy.", object: succeeded, want: "Healthy"},
 		"DemotedBook":     {reason: "An inactive PriceBook is healthy.", object: object("PriceBook", ready, synced, [3]string{"Active", "False", "Demoted"}), want: "Healthy"},
+		"SetPending":      {reason: "Its Subscriptions are being created.", object: set("SubscriptionsPending", ""), want: "Progressing"},
+		"SetKeeps":        {reason: "Without prune, this is intended.", object: set("SubscriptionsDiffer", "NotSelected"), want: "Healthy"},
+		"SetBillsTwice":   {reason: "A wrong bill needs attention.", object: set("SubscriptionsDiffer", "MeteredTwice"), want: "Degraded"},
+		"AccountConflict": {reason: "It blocks the close.", object: object("BillingAccount", ready, synced, [3]string{"NamespaceConflict", "True", "SelectedByOtherAccount"}), want: "Degraded"},
 		"Deactivated":     {reason: "A deactivated Subscription is not progressing.", object: object("Subscription", [3]string{"Ready", "False", "ValidationSucceeded"}, synced, [3]string{"Active", "False", "ParentDeactivated"}), want: "Suspended"},
 	}
 	for name, tc := range cases {

@@ -26,6 +26,8 @@ func RemoveFinalizers(ctx context.Context, c client.Client, out io.Writer) error
 		removeFromKind(ctx, c, "Subscription", v1alpha1.SubscriptionFinalizer, out),
 		removeFromKind(ctx, c, "Offering", v1alpha1.OfferingFinalizer, out),
 		removeFromKind(ctx, c, "CustomMeter", v1alpha1.CustomMeterFinalizer, out),
+		removeFromKind(ctx, c, "BillingAccount", v1alpha1.BillingAccountFinalizer, out),
+		removeFromKind(ctx, c, "SubscriptionSet", v1alpha1.SubscriptionSetFinalizer, out),
 	)
 }
 

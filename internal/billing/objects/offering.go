@@ -57,6 +57,7 @@ func OfferingLookup(ctx context.Context, reader client.Reader) offer.Lookup {
 // OfferingTerms converts the Offering's fee and meters.
 func OfferingTerms(o *v1alpha1.Offering) pricing.Terms {
 	t := pricing.Terms{Offering: ref.Key{Namespace: o.Namespace, Name: o.Name}, ShareIdle: ptr.Deref(o.Spec.Pricing.ShareIdle, false)}
+	t.OptionalRates = o.Annotations[v1alpha1.AnnotationOptionalRates] == "true"
 	if fee := o.Spec.Pricing.SubscriptionFee; fee != nil {
 		t.Fee = &pricing.Fee{Alignment: string(fee.TickAlignment), Period: fee.Period, PriceMicros: money.Micros(fee.PriceMicros), Currency: fee.Currency}
 	}

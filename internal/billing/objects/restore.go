@@ -11,7 +11,7 @@ import (
 const veleroRestoreLabel = "velero.io/restore-name"
 
 // RestoredByVelero reports whether Velero has created the object from a backup.
-func RestoredByVelero(s *v1alpha1.Subscription) bool { return s.Labels[veleroRestoreLabel] != "" }
+func RestoredByVelero(o metav1.Object) bool { return o.GetLabels()[veleroRestoreLabel] != "" }
 
 // RestoreCandidate returns what identifies the original of a Subscription that may have
 // been restored from a backup. It leaves out the namespace's uid and creation time.

@@ -140,6 +140,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 		},
 		Bundled:     env.multiTenantOperator,
 		CustomMeter: custommeter.Settings{Prometheus: env.prometheus, ClockOffset: f.clockOffset},
+		ClockOffset: f.clockOffset,
 		CostJob: costjob.Settings{
 			Image:            env.operatorImage,
 			ImagePullSecrets: env.imagePullSecrets,

@@ -2,12 +2,15 @@
 package billing
 
 import (
+	"time"
+
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/meters"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/billingaccount"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/costjob"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/custommeter"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/finopsprovider"
@@ -17,6 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/billing/pricebook"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/restore"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/subscription"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/subscriptionset"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
 )
 
@@ -31,6 +35,9 @@ type Settings struct {
 	// PriceBookNamespaces restricts where the cluster's active PriceBook may be.
 	// Empty means all namespaces.
 	PriceBookNamespaces []string
+
+	// ClockOffset is the difference between the billing clock and the API server's.
+	ClockOffset time.Duration
 
 	// Bundled is true if the multi-tenant operator runs OpenCost (MTO_ENABLED).
 	Bundled bool
@@ -126,6 +133,18 @@ func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterS
 				defer meterGate.Open()
 				return custommeter.Setup(mgr, o, s.Mirror, s.CustomMeter)
 			}),
+			optional: true,
+		},
+		{
+			kinds:    []schema.GroupVersionKind{v1alpha1.BillingAccountGroupVersionKind, v1alpha1.CustomMeterGroupVersionKind},
+			setup:    named(billingaccount.Name, func() error { return billingaccount.Setup(mgr, o, s.Mirror, s.ClockOffset) }),
+			optional: true,
+		},
+		{
+			kinds: []schema.GroupVersionKind{
+				v1alpha1.SubscriptionSetGroupVersionKind, v1alpha1.OfferingGroupVersionKind, v1alpha1.SubscriptionGroupVersionKind,
+			},
+			setup:    named(subscriptionset.Name, func() error { return subscriptionset.Setup(mgr, o, s.Mirror, s.ClockOffset) }),
 			optional: true,
 		},
 	}

@@ -13,9 +13,10 @@ import (
 // withFinalizerFirst adds the finalizer before Observe. crossplane-runtime adds it
 // afterwards, so a Subscription could be deleted unnoticed after Observe started its
 // billing, and the update would discard the status that Observe set.
-func withFinalizerFirst(s *StatusWriter, finalizer string) managed.ReconcilerOption {
+func withFinalizerFirst(s *StatusWriter, k Kind) managed.ReconcilerOption {
+	finalizer := k.Finalizer
 	return managed.WithInitializers(managed.InitializerFn(func(ctx context.Context, mg resource.Managed) error {
-		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) {
+		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) || k.NeedsFinalizer != nil && !k.NeedsFinalizer(mg) {
 			return nil
 		}
 		err := s.patchFinalizers(ctx, mg, func() { meta.AddFinalizer(mg, finalizer) })

@@ -28,6 +28,9 @@ type Kind struct {
 	// Finalizer is empty if the kind needs none.
 	Finalizer string
 
+	// NeedsFinalizer optionally limits the objects that get the finalizer.
+	NeedsFinalizer func(resource.Managed) bool
+
 	// CanRemoveFinalizer is called once the external resource is deleted. It returns false
 	// if another process removes the finalizer. Nil always allows removal.
 	CanRemoveFinalizer func(ctx context.Context, o resource.Object) (bool, error)
@@ -60,7 +63,7 @@ func NewReconciler[T resource.Managed](mgr ctrl.Manager, o Options, k Kind, stat
 	}, extra...)
 
 	// Apply this option last, so that extra cannot replace the initializer.
-	opts = append(opts, withFinalizerFirst(statuses, k.Finalizer))
+	opts = append(opts, withFinalizerFirst(statuses, k))
 
 	r := managed.NewReconciler(quietManager{Manager: mgr, statuses: statuses}, resource.ManagedKind(k.GVK), opts...)
 

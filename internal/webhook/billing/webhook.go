@@ -10,6 +10,7 @@
 // Updates, status writes and finalizer removal must work during an outage, so the
 // webhooks for warnings and for PriceBooks fail open. The only edit of a Subscription
 // that they reject is an end date in the past.
+// The one for warnings also rejects invalid BillingAccounts and SubscriptionSets.
 package billing
 
 import (
@@ -77,7 +78,9 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	server.Register(CustomMeterPath, &admission.Webhook{Handler: d.wrap((&customMeters{cache: mgr.GetClient(), live: mgr.GetAPIReader()}).handler())})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
 	server.Register(PriceBookPath, &admission.Webhook{Handler: &priceBooks{live: mgr.GetAPIReader(), clock: s.Clock}, RecoverPanic: new(bool)})
-	server.Register(WarningsPath, &admission.Webhook{Handler: dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)), RecoverPanic: new(bool)})
+	server.Register(WarningsPath, &admission.Webhook{
+		Handler: checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings))), RecoverPanic: new(bool),
+	})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {
 			return nil, errors.Wrapf(err, "cannot add readiness check %q", name)

@@ -1,4 +1,13 @@
 {{- $configuration := include "finops.load" (list . "webhooks/*.yaml") | fromJsonArray | first }}
+{{- if (.Values.billAllNamespaces).enabled }}
+  {{- /* The chart's Offering is created before the controller serves this webhook, which fails closed. */}}
+  {{- $other := printf "request.operation != 'CREATE' || request.namespace != '%s' || request.name != 'all-namespaces'" .Release.Namespace }}
+  {{- range $configuration.webhooks }}
+    {{- if eq .name "voffering-v1alpha1.kb.io" }}
+      {{- $_ := set . "matchConditions" (list (dict "name" "not-the-offering-of-the-chart" "expression" $other)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- if .Values.certManager.enabled }}
   {{- $certificate := printf "%s/finops-operator-serving-cert" .Release.Namespace }}
   {{- $_ := set $configuration.metadata "annotations" (dict "cert-manager.io/inject-ca-from" $certificate) }}

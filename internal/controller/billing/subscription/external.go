@@ -73,6 +73,9 @@ type external struct {
 	restore  mirror.Restore
 	adoptErr error
 
+	// keptBySet is true if the object is deleted, but its SubscriptionSet will recreate it.
+	keptBySet bool
+
 	// retry is an error that requeues the Subscription after it has been mirrored.
 	retry error
 }
@@ -85,6 +88,10 @@ func (e *external) Observe(ctx context.Context, s *v1alpha1.Subscription) (manag
 		return managed.ExternalObservation{}, err
 	}
 	restoreNote := e.restoreTimestamps(ctx, s)
+	var err error
+	if e.keptBySet, err = keptBySet(ctx, e.live, e.mirror, s); err != nil {
+		return managed.ExternalObservation{}, err
+	}
 
 	in := e.gather(ctx, s, e.cached)
 	in, d := e.decide(ctx, s, in)
@@ -130,7 +137,9 @@ func (e *external) persist(ctx context.Context, before, s *v1alpha1.Subscription
 	e.recordTermsEvents(before, s, in)
 	e.checker.recordEvents(ctx, s, warnings)
 	e.replaced.set(member(s), d.Replaced)
-	e.releaser.enqueueIfDeleted(s)
+	if !e.keptBySet {
+		e.releaser.enqueueIfDeleted(s)
+	}
 	return nil
 }
 

@@ -32,6 +32,7 @@ func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from vi
 // input, so the other gates can still be evaluated.
 func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view) gate.Input {
 	in := gate.Input{Self: objects.GateSubscription(s), Rules: e.rules, Restoring: e.restoring(s)}
+	in.Self.Deleting = in.Self.Deleting && !e.keptBySet
 	readsTarget := in.Self.Target != nil && gate.TargetPermitted(in).Passes()
 	if in.Self.Deleting || in.Self.DeactivatedAt != nil || !readsTarget {
 		e.targets.watches.unregister(ctx, s.UID)

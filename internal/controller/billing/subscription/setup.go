@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/index"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
@@ -84,7 +85,12 @@ func newReconciler(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, f f
 		GVK:       v1alpha1.SubscriptionGroupVersionKind,
 		Finalizer: v1alpha1.SubscriptionFinalizer,
 		// All other Subscriptions keep their finalizer until their last charges are written.
-		CanRemoveFinalizer: func(ctx context.Context, o resource.Object) (bool, error) { return releaseNeverActivated(ctx, s, m, o) },
+		CanRemoveFinalizer: func(ctx context.Context, o resource.Object) (bool, error) {
+			if sub, ok := o.(*v1alpha1.Subscription); ok && objects.Billed(sub) && objects.SetOf(sub) != "" {
+				return releaseToSet(ctx, mgr.GetAPIReader(), m, sub)
+			}
+			return releaseNeverActivated(ctx, s, m, o)
+		},
 		Poll: func(mg resource.Managed, common time.Duration) time.Duration {
 			return untilNextDate(o.Clock, mg, f.targets.poll(mg, common))
 		},

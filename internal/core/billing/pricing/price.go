@@ -54,6 +54,9 @@ type Terms struct {
 	Monthly  []Tiered
 
 	ShareIdle bool
+
+	// OptionalRates omits the meters without a rate from the price, unless that leaves none.
+	OptionalRates bool
 }
 
 // A UnitPrice is the price of one unit of a meter, including the margin.
@@ -121,7 +124,7 @@ func Resolve(t Terms, books []PriceBook) (Price, Failure) {
 		return Price{}, Failure{PricebookParseFailed, fmt.Sprintf("pricebook %s: %s", book.Key, err)}
 	}
 
-	for _, item := range t.Items {
+	for _, item := range t.pricedItems(parsed) {
 		unit, failure := unitPrice(t, item, book, parsed)
 		if failure != (Failure{}) {
 			return Price{}, failure
@@ -131,6 +134,19 @@ func Resolve(t Terms, books []PriceBook) (Price, Failure) {
 	price.Custom = t.customPrices(book.Prices().Custom)
 	price.Origin = origin(book)
 	return price, Failure{}
+}
+
+// pricedItems returns the items that need a unit price.
+func (t Terms) pricedItems(parsed ParsedRates) []Item {
+	rated := slices.DeleteFunc(slices.Clone(t.Items), func(item Item) bool {
+		field, metered := FieldOf(item.Meter)
+		_, set := parsed[field]
+		return t.OptionalRates && metered && !set
+	})
+	if len(rated) == 0 {
+		return t.Items
+	}
+	return rated
 }
 
 // PriceChanged reports whether the current PriceBooks resolve to unit prices

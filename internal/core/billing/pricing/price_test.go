@@ -253,3 +253,15 @@ func TestCanonicalPeriod(t *testing.T) {
 		})
 	}
 }
+
+func TestResolveWithOptionalRates(t *testing.T) {
+	cpu, _ := FieldOf("cpuHour")
+	books := []PriceBook{{Active: true, Mode: Currency, Rates: Rates{cpu: "0.031"}}}
+	price, failure := Resolve(Terms{Items: items("gpuHour", "cpuHour"), OptionalRates: true}, books)
+	if diff := cmp.Diff([]UnitPrice{{Meter: "cpuHour", Micros: 31000}}, price.Units); diff != "" || failure != (Failure{}) {
+		t.Errorf("%v: -want, +got:\n%s", failure, diff)
+	}
+	if _, failure := Resolve(Terms{Items: items("gpuHour"), OptionalRates: true}, books); failure.Reason != PricebookParseFailed {
+		t.Errorf("without any rate: got %v, want %s", failure, PricebookParseFailed)
+	}
+}

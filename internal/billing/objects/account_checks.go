@@ -1,0 +1,69 @@
+package objects
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
+)
+
+// ValidateAccount checks what the CRD's schema cannot. The error names the field.
+func ValidateAccount(a *v1alpha1.BillingAccount) error {
+	if err := validateNamespaceSelector(&a.Spec.NamespaceSelector); err != nil {
+		return err
+	}
+	limit, sums := decimal.FromMicros(math.MaxInt64), map[v1alpha1.Currency]decimal.Decimal{}
+	for i, c := range a.Spec.Credits {
+		amount, err := decimal.Parse(string(c.Amount))
+		if sums[c.Currency] = sums[c.Currency].Add(amount); err != nil || sums[c.Currency].Cmp(limit) > 0 {
+			return fmt.Errorf("spec.credits[%d].amount: the credits in %s must add up to at most %s; use an amount such as %q", i, c.Currency, limit, "1000.00")
+		}
+	}
+	return nil
+}
+
+// CheckDrawnCredits returns an error if credits do not grant what has been drawn.
+func CheckDrawnCredits(credits []v1alpha1.Credit, balances []v1alpha1.CreditBalance) error {
+	for _, b := range balances {
+		drawn, err := decimal.Parse(b.Drawn)
+		if err != nil || drawn.Sign() <= 0 {
+			continue
+		}
+		fix := fmt.Sprintf("%s %s are drawn, so keep at least {id: %s, amount: %q, currency: %s}", b.Drawn, b.Currency, b.ID, b.Drawn, b.Currency)
+		i := slices.IndexFunc(credits, func(c v1alpha1.Credit) bool { return string(c.ID) == b.ID })
+		if i < 0 {
+			return fmt.Errorf("spec.credits: credit %s cannot be removed: %s", b.ID, fix)
+		}
+		if string(credits[i].Currency) != b.Currency {
+			return fmt.Errorf("spec.credits[%d].currency cannot be changed: %s", i, fix)
+		}
+		if amount, err := decimal.Parse(string(credits[i].Amount)); err != nil || amount.Cmp(drawn) < 0 {
+			return fmt.Errorf("spec.credits[%d].amount is too low: %s", i, fix)
+		}
+	}
+	return nil
+}
+
+// AccountWarnings warns of each meter of a discount or credit that is neither built in nor
+// a CustomMeter for which exists returns true.
+func AccountWarnings(a *v1alpha1.BillingAccount, exists func(customMeter string) bool) []warning.Warning {
+	var found []warning.Warning
+	check := func(list string, i int, meters []v1alpha1.AnyMeterName) {
+		for _, name := range meters {
+			if !meter.Known(meter.Name(name)) && !exists(string(name)) {
+				found = append(found, warning.TermMeterNotFound(fmt.Sprintf("spec.%s[%d].meters", list, i), string(name)))
+			}
+		}
+	}
+	for i, d := range a.Spec.Discounts {
+		check("discounts", i, d.Meters)
+	}
+	for i, c := range a.Spec.Credits {
+		check("credits", i, c.Meters)
+	}
+	return found
+}

@@ -1,0 +1,263 @@
+package subscriptionset
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A write creates (no before), deletes (no after) or patches a Subscription.
+type write struct{ before, after *v1alpha1.Subscription }
+
+// A plan is what a set has to write, and the state that it found.
+type plan struct {
+	ready  metav1.Condition
+	writes []write
+
+	selected, active, pending int32
+	skipped, exceptions       []v1alpha1.NamespaceNote
+}
+
+type planner struct {
+	*cluster
+	plan
+
+	set    *v1alpha1.SubscriptionSet
+	names  []string
+	rivals []rival
+}
+
+// decide compares a set with the cluster. It does no I/O.
+func decide(set *v1alpha1.SubscriptionSet, c *cluster) plan {
+	p := &planner{cluster: c, set: set, names: objects.MemberNames(set.Name), rivals: c.rivals(set)}
+	if err := objects.ValidateSet(set); err != nil && set.DeletionTimestamp == nil {
+		// An invalid selector selects nothing, and must not prune everything.
+		return plan{ready: v1alpha1.NotReady(v1alpha1.ReasonInvalidSpec, "the spec is not applied: "+err.Error())}
+	}
+	p.ready = p.readiness()
+	selects := objects.Selects(&set.Spec.NamespaceSelector)
+	for i := range c.namespaces {
+		switch ns := &c.namespaces[i]; {
+		case ns.DeletionTimestamp != nil:
+		case set.DeletionTimestamp == nil && selects(ns.Labels):
+			p.selected++
+			p.cover(ns)
+		default:
+			p.leave(ns.Name)
+		}
+	}
+	return p.plan
+}
+
+func (p *planner) readiness() metav1.Condition {
+	name := p.set.Spec.Template.Spec.OfferingRef.String()
+	switch o := p.offerings[name]; {
+	case o == nil:
+		return v1alpha1.NotReady(v1alpha1.ReasonOfferingNotFound, fmt.Sprintf("offering %s does not exist", name))
+	case o.Status.Ready != metav1.ConditionTrue || o.DeletionTimestamp != nil:
+		return v1alpha1.NotReady(v1alpha1.ReasonOfferingNotReady, fmt.Sprintf("offering %s is not ready or is being deleted; see its conditions", name))
+	}
+	return v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, "the set can create Subscriptions")
+}
+
+// isMember reports whether s has the set's label, or has only lost it.
+func (p *planner) isMember(s *v1alpha1.Subscription) bool {
+	if set := objects.SetOf(s); set != "" {
+		return set == p.set.Name
+	}
+	return slices.Contains(p.names, s.Name) && objects.FollowsTemplate(p.set, s) &&
+		!slices.ContainsFunc(s.Spec.UsageSources, func(u v1alpha1.UsageSource) bool { return u.Namespace != s.Namespace })
+}
+
+// leave handles a namespace that the set does not select.
+func (p *planner) leave(namespace string) {
+	for _, s := range p.inNamespace[namespace] {
+		switch {
+		case objects.SetOf(s) != p.set.Name || s.DeletionTimestamp != nil:
+		case p.set.Spec.Prune:
+			p.remove(s)
+		case s.Status.DeactivatedAt == nil:
+			p.exceptf(namespace, v1alpha1.ReasonNotSelected, "subscription %s stays; delete it or set prune", s.Name)
+		}
+	}
+}
+
+// cover handles a selected namespace.
+func (p *planner) cover(ns *metav1.PartialObjectMetadata) {
+	current, outdated := p.sortMembers(ns.Name)
+	if outdated != nil || current != nil && objects.Billed(current) {
+		p.active++
+	}
+	switch {
+	case outdated != nil:
+		p.changePlan(outdated, current)
+	case current != nil:
+		p.keep(current)
+	default:
+		p.subscribe(ns)
+	}
+}
+
+// sortMembers returns the member that follows the template, and an active one that does not.
+// Either may be nil. It disposes of the other members.
+func (p *planner) sortMembers(namespace string) (current, outdated *v1alpha1.Subscription) {
+	members := slices.DeleteFunc(slices.Clone(p.inNamespace[namespace]), func(s *v1alpha1.Subscription) bool { return !p.isMember(s) })
+	inactive := func(s *v1alpha1.Subscription) int {
+		if objects.Billed(s) {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(members, func(a, b *v1alpha1.Subscription) int { return inactive(a) - inactive(b) })
+	for _, s := range members {
+		follows, billed := objects.FollowsTemplate(p.set, s), objects.Billed(s)
+		switch {
+		case s.Status.DeactivatedAt != nil:
+			p.retire(s)
+		case s.DeletionTimestamp != nil && !billed:
+		case follows && current == nil:
+			current = s
+		case !billed:
+			p.remove(s) // It has billed nothing.
+		case !follows && outdated == nil:
+			outdated = s
+		default:
+			p.exceptf(namespace, v1alpha1.ReasonMeteredTwice, "subscription %s is a second one of this set; remove its label and delete it", s.Name)
+		}
+	}
+	return current, outdated
+}
+
+// retire frees the name of a member that has ended. Its sources still determine its last hour.
+func (p *planner) retire(s *v1alpha1.Subscription) {
+	after := s.DeepCopy()
+	after.Spec.UsageSources = ownSources(s.Namespace)
+	if !p.patch(s, after) {
+		p.remove(s)
+	}
+}
+
+// keep repairs the only member of a namespace.
+func (p *planner) keep(s *v1alpha1.Subscription) {
+	after := conform(p.set, s)
+	if at := s.Spec.StartsAt; at != nil && at.After(p.now) && s.Status.ActivatedAt == nil {
+		after.Spec.StartsAt = nil // There is no predecessor to wait for.
+	}
+	p.patch(s, after)
+	switch {
+	case objects.Billed(s):
+		if o := p.overlap(s.Namespace, objects.Billed); o.with != nil {
+			p.exceptf(s.Namespace, v1alpha1.ReasonMeteredTwice, "%s also meters the namespace; delete it, or stop selecting the namespace", o)
+		}
+	case p.unreconciled(s), onlyWaitsForStart(s):
+		p.pending++
+	default:
+		p.exceptf(s.Namespace, v1alpha1.ReasonNotActive, "subscription %s: %s", s.Name, readyMessage(s))
+	}
+}
+
+func readyMessage(s *v1alpha1.Subscription) string {
+	if ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady); ready != nil {
+		return ready.Message
+	}
+	return "not reconciled; check whether it is paused"
+}
+
+// subscribe creates the first member of a namespace, unless usage would be billed twice.
+func (p *planner) subscribe(ns *metav1.PartialObjectMetadata) {
+	// A deleted member is continued in any case, or a tenant could swap it for its own Subscription.
+	if name := p.interrupted(p.set, ns.Name); name != "" {
+		p.create(ns.Name, slices.Concat([]string{name}, p.names), nil)
+		return
+	}
+	skip := func(reason, message string) {
+		p.skipped = append(p.skipped, v1alpha1.NamespaceNote{Namespace: ns.Name, Reason: reason, Message: message})
+	}
+	switch other, o := p.otherSet(ns), p.overlap(ns.Name, p.aboutToBill); {
+	case other != "":
+		skip(v1alpha1.ReasonSelectedByOtherSet, "the namespace belongs to SubscriptionSet "+other)
+	case o.whole:
+		skip(v1alpha1.ReasonAlreadyMetered, o.String()+" meters the namespace")
+	case o.with != nil:
+		skip(v1alpha1.ReasonPartlyMetered, o.String()+" meters some workloads or meters; kubectl finops unbilled shows the rest")
+	case p.ready.Status != metav1.ConditionTrue:
+		p.pending++
+	default:
+		p.create(ns.Name, p.names, nil)
+	}
+}
+
+// changePlan handles an active member with another Offering or parent than the template. With
+// prune, a successor starts at the instant at which it ends. The end is set only once the successor
+// waits for nothing else, so that a mistake in the template ends nothing.
+func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
+	after := old.DeepCopy()
+	after.Spec.UsageSources = ownSources(old.Namespace)
+	if successor != nil {
+		after.Spec.EndsAt = nil // Until the successor is sure to start.
+	}
+	next := "set prune to replace it"
+	switch {
+	case successor != nil && objects.Billed(successor):
+		p.patch(successor, conform(p.set, successor))
+		if !p.set.Spec.Prune {
+			p.exceptf(old.Namespace, v1alpha1.ReasonMeteredTwice, "subscription %s has another offering or parent than the template; delete it", old.Name)
+		} else if old.Spec.EndsAt == nil || old.Spec.EndsAt.After(p.now) {
+			p.remove(old)
+		}
+		return
+	case !p.set.Spec.Prune && old.Spec.EndsAt != nil && !old.Spec.EndsAt.After(p.now):
+		return // The change is under way and can no longer be canceled.
+	case !p.set.Spec.Prune:
+		p.remove(successor)
+	case successor == nil:
+		next = "it is replaced once the offering is ready"
+		if p.ready.Status == metav1.ConditionTrue && old.DeletionTimestamp == nil {
+			p.create(old.Namespace, p.names, &metav1.Time{Time: p.paidUntil(old)})
+		}
+	default:
+		next = p.handOver(old, after, successor)
+	}
+	p.patch(old, after)
+	p.exceptf(old.Namespace, v1alpha1.ReasonOutdated, "subscription %s to offering %s differs from the template; %s", old.Name, old.Spec.OfferingRef, next)
+}
+
+// handOver sets the end in after, a copy of old, and describes the next step.
+func (p *planner) handOver(old, after, successor *v1alpha1.Subscription) string {
+	repaired, at := conform(p.set, successor), successor.Spec.StartsAt
+	next := fmt.Sprintf("its successor %s waits: %s", successor.Name, readyMessage(successor))
+	switch {
+	case at != nil && at.Equal(old.Spec.EndsAt) && !at.After(p.now), onlyWaitsForStart(successor) && at.After(p.now):
+		after.Spec.EndsAt = at
+		next = fmt.Sprintf("%s replaces it at %s", successor.Name, at.UTC().Format(time.RFC3339))
+	case at == nil || at.Sub(p.now) < settleTime && !p.unreconciled(successor):
+		repaired.Spec.StartsAt = &metav1.Time{Time: p.paidUntil(old)} // It would miss its date, and then overlap.
+	}
+	p.patch(successor, repaired)
+	return next
+}
+
+// paidUntil returns the next end of the fee period of s, or of the hour if there is no fee.
+// Ending it earlier would charge two fees for the rest of the period.
+func (p *planner) paidUntil(s *v1alpha1.Subscription) time.Time {
+	earliest := p.now.Add(2 * settleTime)
+	if o := p.offerings[s.Spec.OfferingRef.String()]; o != nil {
+		if terms, err := objects.Terms(o.Spec.Pricing); err == nil && terms.Fee != nil {
+			fee := terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: s.Status.ActivatedAt.Time})
+			return fee.Boundary(fee.Ticks(earliest) + 1)
+		}
+	}
+	return hour.Of(earliest).Add(hour.Length)
+}
+
+func (p *planner) exceptf(namespace, reason, format string, args ...any) {
+	p.exceptions = append(p.exceptions, v1alpha1.NamespaceNote{Namespace: namespace, Reason: reason, Message: fmt.Sprintf(format, args...)})
+}

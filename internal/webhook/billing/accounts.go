@@ -1,0 +1,66 @@
+package billing
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
+)
+
+// meterLookupTimeout is well below the timeout of the webhook, which would admit the request.
+const meterLookupTimeout = 500 * time.Millisecond
+
+// checkAccountsAndSets rejects the BillingAccounts and SubscriptionSets that their controllers
+// would not apply, and passes other kinds to next. A rejection depends only on the request.
+// live is uncached, because the CRD of CustomMeters may not be installed.
+func checkAccountsAndSets(live client.Reader, next admission.Handler) admission.Handler {
+	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
+		switch req.Resource.Resource {
+		case "billingaccounts":
+			return checkAccount(ctx, live, req)
+		case "subscriptionsets":
+			set := &v1alpha1.SubscriptionSet{}
+			if err := cmp.Or(json.Unmarshal(req.Object.Raw, set), objects.ValidateSet(set)); err != nil {
+				return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
+			}
+			return admission.Allowed("")
+		}
+		return next.Handle(ctx, req)
+	})
+}
+
+func checkAccount(ctx context.Context, live client.Reader, req admission.Request) admission.Response {
+	a := &v1alpha1.BillingAccount{}
+	if err := cmp.Or(json.Unmarshal(req.Object.Raw, a), objects.ValidateAccount(a)); err != nil {
+		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
+	}
+	// The API server has replaced the request's status with the stored one, or none on creation.
+	if err := objects.CheckDrawnCredits(a.Spec.Credits, a.Status.Credits); err != nil {
+		return deny(http.StatusForbidden, denial{v1alpha1.ReasonCreditBelowDrawn, err.Error()})
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, meterLookupTimeout)
+	defer cancel()
+	meters := &metav1.PartialObjectMetadataList{}
+	meters.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("CustomMeterList"))
+	list := sync.OnceValue(func() error { return live.List(ctx, meters) })
+	found := objects.AccountWarnings(a, func(name string) bool {
+		return list() != nil || slices.ContainsFunc(meters.Items, func(m metav1.PartialObjectMetadata) bool { return m.Name == name })
+	})
+	response := admission.Allowed("")
+	for _, w := range warning.Limit(found) {
+		response.Warnings = append(response.Warnings, w.String())
+	}
+	return response
+}
