@@ -16,7 +16,10 @@ import (
 func withFinalizerFirst(s *StatusWriter, k Kind) managed.ReconcilerOption {
 	finalizer := k.Finalizer
 	return managed.WithInitializers(managed.InitializerFn(func(ctx context.Context, mg resource.Managed) error {
-		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) || k.NeedsFinalizer != nil && !k.NeedsFinalizer(mg) {
+		if finalizer == "" || meta.WasDeleted(mg) || meta.FinalizerExists(mg, finalizer) {
+			return nil
+		}
+		if k.NeedsFinalizer != nil && !k.NeedsFinalizer(mg) {
 			return nil
 		}
 		err := s.patchFinalizers(ctx, mg, func() { meta.AddFinalizer(mg, finalizer) })
