@@ -126,8 +126,9 @@ func (r *run) skip(chosen []testCase) ([]testCase, error) {
 			return nil, err
 		}
 		// Crossplane cases run in another process, and catalog-only cases without billing,
-		// so skipping one does not affect the check for unused RBAC permissions.
-		r.partialAudit = r.partialAudit || (!fix.Crossplane && fix.Catalog != catalogOnly)
+		// so skipping one does not affect the check for unused RBAC permissions. That must also
+		// pass without the slow ones, which "make test" skips.
+		r.partialAudit = r.partialAudit || (!fix.Crossplane && fix.Catalog != catalogOnly && !slices.Contains(fix.Labels, "slow"))
 	}
 	if len(kept) == 0 {
 		return nil, fmt.Errorf("skipping %s leaves no test case to run", strings.Trim(r.Skipped+","+r.SkippedLabels, ","))
