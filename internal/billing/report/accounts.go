@@ -28,18 +28,6 @@ func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
 		}
 		a.UID, a.Name, a.CreatedAt, a.DeletedAt = v.UID, v.Name, v.CreatedAt, v.DeletedAt
 	}
-	// An account whose finalizer was removed by force has no deletion time. It ended no later
-	// than its name was taken again.
-	newest := map[string]*contract.Account{}
-	for i := range accounts {
-		a := &accounts[i]
-		if earlier := newest[a.Name]; earlier != nil && earlier.DeletedAt.IsZero() {
-			earlier.DeletedAt = versions[i].ValidFrom
-		}
-		if a.DeletedAt.IsZero() || newest[a.Name] == nil {
-			newest[a.Name] = a
-		}
-	}
 	return accounts, err
 }
 

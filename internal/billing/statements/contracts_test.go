@@ -197,3 +197,12 @@ func TestMovedMinimumDrawsAWarning(t *testing.T) {
 	f.Account(acme)
 	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "ContractNotApplied acme")
 }
+
+// The controller reopens an account, and closes its namesake, once a restore is confirmed.
+func TestRestoredAccountOutlivesItsNamesake(t *testing.T) {
+	f := newFixture(t)
+	f.Account(account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "10"}]`})
+	f.DeleteAccount(f.Account(account{Name: "acme", At: at("2027-01-05")}), at("2027-01-06"))
+	f.member("acme-a", "acme", "", cpu("2027-01-10", 10))
+	f.want([]string{f.total(report.Scope{}, report.Query{Period: period("2027-01"), Account: "acme"})}, "90.000000")
+}
