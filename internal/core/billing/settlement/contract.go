@@ -160,13 +160,14 @@ func (c *Contract) applyTerms() (due []Line, pools []Pool, err error) {
 
 // apportion returns factor times the amount of each Subscription and source in lines, which
 // have one month and currency, with the kind and term of like. It rounds running totals down,
-// so the sum is rounded once, however the amount is split.
+// meter by meter, so neither the sum nor a meter's part depends on how Subscriptions split the amount.
 func apportion(lines []Line, like Line, factor *big.Rat) ([]Line, error) {
 	for i, l := range lines {
 		like.UID, like.VersionID, like.Period, like.Meter, like.Currency, like.Amount = l.UID, l.VersionID, l.Period, l.Meter, l.Currency, l.Amount
 		lines[i] = like
 	}
 	parts, err := Difference(lines, nil)
+	slices.SortStableFunc(parts, func(a, b Line) int { return cmp.Compare(a.Meter.Meter(), b.Meter.Meter()) })
 	var (
 		total, scaled big.Int
 		before        money.Micros
