@@ -92,6 +92,7 @@ type Subscription struct {
 	Source                  string    // The namespace of its usage source, instead of a budget.
 	ValidFrom               time.Time // Default: ActivatedAt.
 	CustomMeters            []string  // Of its Offering, instead of a Fee or Meters.
+	Pricing                 string    // The Offering's whole pricing as JSON.
 
 	VersionID int64 // Set by DB.Subscription. The Offering's version has the same id.
 }
@@ -127,6 +128,9 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	}
 	if s.CustomMeters != nil {
 		offeringSpec = `{"pricing": {"customMeters": [{"name": "` + strings.Join(s.CustomMeters, `"}, {"name": "`) + `"}]}}`
+	}
+	if s.Pricing != "" {
+		offeringSpec = `{"pricing": ` + s.Pricing + `}`
 	}
 	if s.Source != "" {
 		spec = fmt.Sprintf(`{"usageSources": [{"namespace": %q}]}`, s.Source)

@@ -1,0 +1,63 @@
+package reference
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+)
+
+// RandomMonthlyTerms returns terms that matter for monthly quantities of up to about 100.
+func RandomMonthlyTerms(r *rand.Rand) MonthlyTerms {
+	t := MonthlyTerms{
+		Scope: pick(r, []string{"", "Subscription", "Account", "Account"}), RoundUpTo: pick(r, []string{"", "0.5", "1", "10"}),
+		Included: pick(r, []string{"", "2.5", "10", "30"}),
+	}
+	if r.IntN(3) > 0 || t.RoundUpTo+t.Included == "" {
+		t.Tiers = Tiers{Mode: pick(r, []string{"Graduated", "Volume"}), Steps: []Tier{
+			{UpTo: "10", FactorMilli: 1000 + r.Int64N(200)}, {UpTo: "30", FactorMilli: r.Int64N(1000)}, {FactorMilli: r.Int64N(1500)},
+		}}
+	}
+	return t
+}
+
+// RandomDiscounts returns up to three discounts with different percentages.
+func RandomDiscounts(r *rand.Rand, months, meters []string) (all []Term) {
+	for i := range r.IntN(4) {
+		d := randomTerm(r, months, meters)
+		d.ID, d.Percent = fmt.Sprint("discount-", i), fmt.Sprintf("%d.%d", r.IntN(60), i+1)
+		all = append(all, d)
+	}
+	return all
+}
+
+// RandomContract returns terms that matter for monthly totals of a few hundred.
+func RandomContract(r *rand.Rand, months, meters, currencies []string) Contract {
+	c := Contract{Discounts: RandomDiscounts(r, months, meters)}
+	if r.IntN(2) == 0 {
+		c.Minimum = randomTerm(r, months, nil)
+		c.Minimum.Amount, c.Minimum.Currency = strconv.Itoa(1+r.IntN(500)), pick(r, currencies)
+	}
+	for _, id := range r.Perm(r.IntN(5)) {
+		credit := randomTerm(r, months, meters)
+		credit.ID, credit.Amount, credit.Currency = fmt.Sprint("credit-", id), fmt.Sprintf("%d.%02d", 1+r.IntN(400), r.IntN(100)), pick(r, currencies)
+		c.Credits = append(c.Credits, credit)
+	}
+	return c
+}
+
+func randomTerm(r *rand.Rand, months, meters []string) (t Term) {
+	first := 0
+	if r.IntN(3) == 0 {
+		first = r.IntN(len(months))
+		t.From = months[first]
+	}
+	if r.IntN(2) == 0 {
+		t.Until = pick(r, months[first:])
+	}
+	if len(meters) > 0 {
+		for _, i := range r.Perm(len(meters))[:r.IntN(3)] {
+			t.Meters = append(t.Meters, meters[i])
+		}
+	}
+	return t
+}
