@@ -1,0 +1,243 @@
+package pricelists
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr/testr"
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	kyaml "k8s.io/apimachinery/pkg/util/yaml"
+	clocktesting "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/metering"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/verify"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+	"github.com/provider-finops/provider-finops/internal/testkit/promtest"
+)
+
+const system = "finops-operator-system"
+
+// month has 720 hours.
+var month = billingtest.Period("2026-04")
+
+func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
+
+func TestListsAreAccepted(t *testing.T) {
+	for _, list := range []string{"research-cloud", "shared-platform", "serverless"} {
+		t.Run(list, func(t *testing.T) { cluster{T: t, kube: apitest.Client(t)}.apply(list) })
+	}
+}
+
+// TestServerlessInNineHours has the same usage as the whole month, which takes longer to collect.
+func TestServerlessInNineHours(t *testing.T) {
+	const start = 711 * time.Hour
+	bill(t, "serverless", month.From.Add(start), func(s *scraped) {
+		s.pod("postcards-api", "api", "cpu", during(start+7*time.Minute, 30_000*time.Second), requests{"cpu": 55, "memory": 110e9})
+		s.pod("postcards-jobs", "print", "cpu", during(start+25*time.Minute, 30_000*time.Second), requests{"cpu": 15, "memory": 15e9})
+	}, "postcards 22.35 EUR")
+}
+
+func TestConformanceServerless(t *testing.T) {
+	bill(t, "serverless", month.From, serverless, "postcards 22.35 EUR")
+}
+
+func TestConformanceResearchCloud(t *testing.T) {
+	bill(t, "research-cloud", month.From, researchCloud, "climate-lab 440.60 USD", "genome-lab 493.96 USD")
+}
+
+func TestConformanceSharedPlatform(t *testing.T) {
+	bill(t, "shared-platform", month.From, sharedPlatform, "bakery 293.58 CHF", "dairy 264.22 CHF")
+}
+
+// bill applies a price list at start, collects and charges the rest of the month, and compares the statements.
+func bill(t *testing.T, list string, start time.Time, usage func(*scraped), want ...string) {
+	var series scraped
+	series.state("up", "", always, 1)
+	usage(&series)
+	server := promtest.Start(t)
+	server.Load(t, series...)
+
+	c := cluster{T: t, kube: apitest.Client(t), db: billingtest.New(t), prometheus: server.URL, start: start}
+	c.apply(list)
+	c.reconcile()
+	c.collect()
+	c.charge()
+
+	result, err := statements.Close(t.Context(), c.db.Store, statements.CloseRequest{Month: month, Now: month.To.Add(time.Hour)})
+	c.must(err)
+	var got []string
+	for _, s := range result.Statements {
+		got = append(got, s.Addressee()+" "+s.Total+" "+s.Currency)
+		for _, l := range s.Lines {
+			t.Log(s.Addressee(), l.LineNamespace, l.Kind, l.Source(), l.TermID, l.Exact.Decimal())
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" || len(result.Warnings) > 0 {
+		t.Errorf("warnings: %v; statements: -want, +got:\n%s", result.Warnings, diff)
+	}
+
+	settings, err := audit.FromEnvironment(c.environment(""))
+	c.must(err)
+	var out strings.Builder
+	if passed, err := verify.Run(t.Context(), settings, verify.Request{Strict: true}, &out); !passed || err != nil {
+		t.Errorf("verify failed: %v\n%s", err, &out)
+	}
+}
+
+// A cluster has its own database and Prometheus. The API server is shared, so tests must not
+// run in parallel.
+type cluster struct {
+	*testing.T
+
+	kube       client.Client
+	db         *billingtest.DB
+	prometheus string
+	start      time.Time // When the objects were created.
+}
+
+func (c cluster) must(err error) {
+	c.Helper()
+	if err != nil {
+		c.Fatal(err)
+	}
+}
+
+// create creates an object until the test ends. Namespaces stay.
+func (c cluster) create(o client.Object) {
+	c.Helper()
+	err := c.kube.Create(c.Context(), o, client.FieldValidation("Strict"))
+	if o.GetObjectKind().GroupVersionKind().Kind == "Namespace" || o.GetName() == system {
+		c.must(client.IgnoreAlreadyExists(err))
+		return
+	}
+	c.must(err)
+	c.Cleanup(func() { c.must(c.kube.Delete(context.Background(), o)) })
+}
+
+// apply creates the CostJobs of an installation, and then the objects in the order of kubectl apply.
+func (c cluster) apply(list string) {
+	c.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: system}})
+	for name, kind := range map[string]v1alpha1.CostJobType{
+		"meters": v1alpha1.CostJobTypeCustomMeterCollection, "charges": v1alpha1.CostJobTypeSubscriptionChargeCollection,
+	} {
+		c.create(&v1alpha1.CostJob{
+			ObjectMeta: metav1.ObjectMeta{Namespace: system, Name: name},
+			Spec:       v1alpha1.CostJobSpec{Type: kind, Interval: metav1.Duration{Duration: time.Hour}},
+		})
+	}
+	files, err := filepath.Glob("../../examples/price-lists/" + list + "/*.yaml")
+	c.must(err)
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		c.must(err)
+		for decoder := kyaml.NewYAMLToJSONDecoder(strings.NewReader(string(text))); ; {
+			o := &unstructured.Unstructured{}
+			err := decoder.Decode(o)
+			if errors.Is(err, io.EOF) {
+				break
+			}
+			c.must(err)
+			c.create(o)
+		}
+	}
+}
+
+// reconcile does what the controller would have done at the start.
+func (c cluster) reconcile() {
+	var (
+		meters        v1alpha1.CustomMeterList
+		accounts      v1alpha1.BillingAccountList
+		books         v1alpha1.PriceBookList
+		subscriptions v1alpha1.SubscriptionList
+	)
+	for _, list := range []client.ObjectList{&meters, &accounts, &books, &subscriptions} {
+		c.must(c.kube.List(c.Context(), list))
+	}
+	for _, m := range meters.Items {
+		c.store(postgres.CustomMeters, &m, m.Spec)
+	}
+	for _, a := range accounts.Items {
+		c.store(postgres.BillingAccounts, &a, a.Spec)
+	}
+	for _, b := range books.Items {
+		b.Status.Active = true
+		c.must(c.kube.Status().Update(c.Context(), &b))
+	}
+	for _, s := range subscriptions.Items {
+		s.Status.ActivatedAt = new(metav1.NewTime(c.start))
+		s.Report(v1alpha1.Ready(v1alpha1.ReasonActivationSucceeded, ""), v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, ""))
+		c.must(c.kube.Status().Update(c.Context(), &s))
+		c.storeSubscription(&s)
+	}
+}
+
+// storeSubscription records the labels of the namespace, by which accounts select.
+func (c cluster) storeSubscription(s *v1alpha1.Subscription) {
+	var (
+		namespace corev1.Namespace
+		offering  v1alpha1.Offering
+	)
+	c.must(c.kube.Get(c.Context(), client.ObjectKey{Name: s.Namespace}, &namespace))
+	c.must(c.kube.Get(c.Context(), client.ObjectKey{Namespace: s.Spec.OfferingRef.Namespace, Name: s.Spec.OfferingRef.Name}, &offering))
+	spec, err := json.Marshal(s.Spec)
+	c.must(err)
+	_, err = postgres.StoreSubscriptions(c.Context(), c.db.Pool, billingtest.Cluster, c.start, postgres.Subscription{
+		Object:            postgres.Object{Namespace: s.Namespace, Name: s.Name, UID: string(s.UID), Generation: s.Generation, Spec: spec},
+		OfferingNamespace: offering.Namespace, OfferingName: offering.Name, OfferingUID: string(offering.UID),
+		ActivatedAt: c.start, NamespaceLabels: namespace.Labels,
+	})
+	c.must(err)
+}
+
+func (c cluster) store(table postgres.VersionTable, o client.Object, spec any) {
+	stored, err := objects.Stored(o, spec, c.start.Sub(o.GetCreationTimestamp().Time))
+	c.must(err)
+	_, err = table.Store(c.Context(), c.db.Pool, billingtest.Cluster, c.start, stored, false)
+	c.must(err)
+}
+
+// environment configures a run that covers the whole month.
+func (c cluster) environment(costJob string) func(string) string {
+	return func(name string) string {
+		return map[string]string{
+			"POSTGRES_CONNECTION_STRING": c.db.DSN, "PROMETHEUS_URL": c.prometheus, "MAX_BACKFILL_HOURS": "744",
+			"COSTJOB_NAMESPACE": system, "COSTJOB_NAME": costJob, "SCHEDULED_TIMESTAMP": month.To.Format(time.RFC3339),
+		}[name]
+	}
+}
+
+var afterMonth = clocktesting.NewFakePassiveClock(month.To.Add(time.Minute))
+
+func (c cluster) collect() {
+	settings, err := metering.FromEnvironment(c.environment("meters"))
+	c.must(err)
+	source, err := prometheus.New(settings.Prometheus)
+	c.must(err)
+	job := metering.Job{Settings: settings, Clock: afterMonth, Source: source, Kube: c.kube}
+	c.must(job.Run(c.Context()))
+}
+
+func (c cluster) charge() {
+	settings, err := chargerun.FromEnvironment(c.environment("charges"))
+	c.must(err)
+	c.must(chargerun.Run(c.Context(), settings, chargerun.Dependencies{Client: c.kube, Clock: afterMonth, Log: testr.New(c.T)}))
+}
