@@ -112,22 +112,24 @@ func billMemory(ctx context.Context, f *fixture) (bench.Measurement, error) {
 // closeMonth times "kubectl finops close", which issues the month's invoices
 // (statements), and checks their total.
 func (f *fixture) closeMonth(ctx context.Context) (runner.Stats, error) {
-	return f.closed.get(func() (runner.Stats, error) {
-		var result struct {
-			Statements []struct {
-				Micros int64 `json:"exactMicros,string"`
-			} `json:"statements"`
-		}
-		stats, err := f.runJSON(ctx, &result, "close", "--period", month)
-		if err != nil {
-			return stats, err
-		}
-		var total int64
-		for _, s := range result.Statements {
-			total += s.Micros
-		}
-		return stats, checkTotal(total, f.total)
-	})
+	return f.closed.get(func() (runner.Stats, error) { return f.runClose(ctx, f.total) })
+}
+
+func (f *fixture) runClose(ctx context.Context, want int64) (runner.Stats, error) {
+	var result struct {
+		Statements []struct {
+			Micros int64 `json:"exactMicros,string"`
+		} `json:"statements"`
+	}
+	stats, err := f.runJSON(ctx, &result, "close", "--period", month)
+	if err != nil {
+		return stats, err
+	}
+	var total int64
+	for _, s := range result.Statements {
+		total += s.Micros
+	}
+	return stats, checkTotal(total, want)
 }
 
 func closeDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {

@@ -50,5 +50,7 @@ func Goals() []bench.Goal {
 		goal("P14pm", "Parquet export memory", "peak anonymous memory / 128 MiB", 1, exportMemory("parquet", 128)),
 		goal("P14r", "CSV export memory with 24 times the rows", "peak anonymous memory by hour / peak by day, for a twentieth of the namespaces", 1.25, exportGrowth),
 		goal("B2", "bill of one namespace through the API", "duration / (2 × duration of a bare sum of its Subscriptions' month + 50 ms)", 1, apiDuration),
+		// This one is last because it changes the database.
+		goal("B6", "closing a month with accounts and terms", "duration / duration of the same close without accounts and terms", 1.25, termsDuration),
 	}
 }
