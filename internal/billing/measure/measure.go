@@ -85,7 +85,8 @@ func eachMinute(expr string, w series.Window) prometheus.Query {
 }
 
 func (m *Meter) each(ctx context.Context, field string, q prometheus.Query, visit func(*series.Series) error) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, m.Timeout, fmt.Errorf("%w (%s); simplify the query or raise the timeout", ErrTimeout, m.Timeout))
+	const fix = "simplify the query, or raise the CostJob's httpClientTimeout (--prometheus-timeout for meter try)"
+	ctx, cancel := context.WithTimeoutCause(ctx, m.Timeout, fmt.Errorf("%w (%s); %s", ErrTimeout, m.Timeout, fix))
 	defer cancel()
 	if err := m.Source.Each(ctx, q, visit); err != nil {
 		return fmt.Errorf("spec.prometheus.%s: %w", field, err)
