@@ -1,4 +1,4 @@
-# Subscription assertions for kuttl test cases:
+# Assertions for kuttl test cases:
 #
 #   apiVersion: kuttl.dev/v1beta1
 #   kind: TestAssert
@@ -71,6 +71,25 @@ released() {
 projected_cost() {
   actual=$(subscription "$1" "{.status.costs[?(@.granularity=='$2')].projected}") || return 1
   test "$actual" = "$3" || { echo "$1: want a $2 of $3 micros, got '$actual'"; return 1; }
+}
+
+# conditions KIND/NAME TYPE=STATUS/REASON...: an object of any kind has these conditions.
+conditions() {
+  object_name=$1
+  shift
+  actual=$(kubectl get "$object_name" -n "$NAMESPACE" -o 'jsonpath={range .status.conditions[*]};{.type}={.status}/{.reason}{end};') || return 1
+  for want in "$@"; do
+    case $actual in *";$want;"*) ;; *) echo "$object_name: want $want, got $actual"; return 1 ;; esac
+  done
+}
+
+# has_lines TEXT PATTERN...: each extended regular expression matches a line of TEXT.
+has_lines() {
+  actual=$1
+  shift
+  for want in "$@"; do
+    printf '%s\n' "$actual" | grep -Eq -- "$want" || { printf 'want: %s\ngot:\n%s\n' "$want" "$actual"; return 1; }
+  done
 }
 
 # rejected TEXT COMMAND...: the command fails, and its output contains TEXT.

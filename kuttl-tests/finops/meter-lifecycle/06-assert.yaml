@@ -1,0 +1,13 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestAssert
+collectors:
+  - type: command
+    command: kubectl get finops -A -o yaml
+  - type: command
+    command: tail -n 60 ${LOGS}/controller.log
+commands:
+  - script: |
+      set -eu
+      . "$ASSERTIONS"; NAMESPACE=catalogue
+      rejected NotFound kubectl get custommeter licenses
+      conditions custommeter/zone-extra Ready=True/ValidationSucceeded

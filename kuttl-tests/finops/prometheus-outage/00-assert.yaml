@@ -1,0 +1,14 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestAssert
+collectors:
+  - type: command
+    command: kubectl get finops -A -o yaml
+  - type: command
+    command: tail -n 60 ${LOGS}/controller.log
+commands:
+  - script: |
+      set -eu
+      . "$ASSERTIONS"; NAMESPACE=acme
+      ready usage
+      pending database NotStarted
+      kubectl get cronjob meters-hourly-cronjob charges-hourly-cronjob -n finops-operator-system
