@@ -101,6 +101,7 @@ func testDeletion(t *testing.T) {
 		"Protected":        {tenant, protected, denied},
 		"ProtectionOff":    {tenant, `metadata: {labels: {finops.stakater.com/protected: "false"}}`, allowed},
 		"Composed":         {owner, composed, denied},
+		"OfASet":           {tenant, "metadata: {labels: {finops.stakater.com/subscription-set: all}}", denied},
 		"Platform":         {platform, protected, allowed},
 		"GarbageCollector": {garbageCollector, composed, allowed},
 	} {

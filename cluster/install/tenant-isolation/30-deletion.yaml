@@ -1,5 +1,5 @@
-# Tenants cannot delete a Subscription that is labelled as protected or composed
-# by Crossplane. They could otherwise replace it with one that has no usage sources.
+# Tenants cannot delete a Subscription that is labelled as protected, composed by Crossplane
+# or kept by a SubscriptionSet. They could otherwise replace it with one that has no usage sources.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -20,6 +20,7 @@ spec:
     - name: subscription-is-protected
       expression: >-
         dyn(oldObject).metadata.?labels[?'finops.stakater.com/protected'].orValue('false') != 'false' ||
+        dyn(oldObject).metadata.?labels[?'finops.stakater.com/subscription-set'].hasValue() ||
         dyn(oldObject).metadata.?labels[?'crossplane.io/composite'].hasValue()
   validations:
     # The namespace controller has deletecollection in all namespaces.
@@ -27,7 +28,7 @@ spec:
         request.operation != 'DELETE' ||
         authorizer.group('finops.stakater.com').resource('subscriptions').check('deletecollection').allowed()
       reason: Forbidden
-      message: "the label finops.stakater.com/protected or crossplane.io/composite prevents deletion; change the composite resource, or ask the platform team"
+      message: "the label finops.stakater.com/protected or crossplane.io/composite prevents deletion, as does finops.stakater.com/subscription-set; change the composite resource, or ask the platform team"
     # A reference to a missing owner would have the garbage collector delete it.
     - expression: request.operation == 'DELETE' || dyn(object).metadata.?ownerReferences.orValue([]) == dyn(oldObject).metadata.?ownerReferences.orValue([])
       reason: Forbidden

@@ -59,6 +59,9 @@ type Recorded struct {
 	// Root is a Subscription's status.compatibilityRoot.
 	Root string
 
+	// Set is the SubscriptionSet that a Subscription is recorded as a member of, or "".
+	Set string
+
 	// LabelsDigest identifies a Subscription's labels, which Hash does not cover.
 	LabelsDigest uint64
 

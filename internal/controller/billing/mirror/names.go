@@ -10,19 +10,29 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
-// IsOpen reports, from memory, whether a Subscription with this name, Offering and parent is
-// recorded as activated and not deactivated. Its object may not exist. It returns false if the
-// database is unavailable.
-func (m *Mirror) IsOpen(ctx context.Context, key, offering, parent ref.Key) bool {
-	_, open, _ := m.lookUp(ctx, func() (Recorded, bool) {
-		for uid := range m.subscriptions.byName[key] {
-			if r := m.subscriptions.byUID[uid]; r.offering == offering && r.parent == parent {
-				return r.Recorded, true
-			}
+// An OpenMember is a Subscription of a SubscriptionSet that is recorded as activated and not
+// deactivated. Its object may not exist.
+type OpenMember struct {
+	Set              string
+	Offering, Parent ref.Key
+}
+
+// OpenMembers returns, from memory, the members with a name. While the database is
+// unavailable, it returns the last known ones.
+func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []OpenMember {
+	if m == nil {
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	_, _ = m.ensureLoaded(ctx) // The callers' next write reports an outage.
+	var members []OpenMember
+	for uid := range m.subscriptions.byName[key] {
+		if r := m.subscriptions.byUID[uid]; r.Set != "" {
+			members = append(members, OpenMember{r.Set, r.offering, r.parent})
 		}
-		return Recorded{}, false
-	})
-	return open
+	}
+	return members
 }
 
 // AccountsNamed runs [postgres.AccountsNamed].

@@ -3,6 +3,7 @@ package mirror
 import (
 	"hash/maphash"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/family"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
@@ -61,7 +62,7 @@ func loadedRecord(s postgres.LatestSubscription) record {
 		Recorded: Recorded{
 			ID: s.ID, Hash: s.ContentHash, OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, Root: s.CompatibilityRoot,
 			ActivatedAt: s.ActivatedAt, DeactivatedAt: s.DeactivatedAt,
-			LabelsDigest: digestLabels(s.Labels), HasNamespaceUID: s.HasNamespaceUID,
+			Set: s.Labels[v1alpha1.LabelSubscriptionSet], LabelsDigest: digestLabels(s.Labels), HasNamespaceUID: s.HasNamespaceUID,
 		},
 		key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
 		offering: ref.Key{Namespace: s.OfferingNamespace, Name: s.OfferingName},
@@ -75,7 +76,7 @@ func storedRecord(s postgres.Subscription, v postgres.Version) record {
 		Recorded: Recorded{
 			ID: v.ID, Hash: v.ContentHash, OfferingUID: s.OfferingUID, ParentUID: s.ParentUID, Root: s.CompatibilityRoot,
 			ActivatedAt: v.ActivatedAt, DeactivatedAt: v.DeactivatedAt,
-			LabelsDigest: digestLabels(s.Labels), HasNamespaceUID: s.NamespaceUID != "",
+			Set: s.Labels[v1alpha1.LabelSubscriptionSet], LabelsDigest: digestLabels(s.Labels), HasNamespaceUID: s.NamespaceUID != "",
 		},
 		key:      ref.Key{Namespace: s.Namespace, Name: s.Name},
 		offering: ref.Key{Namespace: s.OfferingNamespace, Name: s.OfferingName},

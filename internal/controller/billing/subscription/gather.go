@@ -59,6 +59,9 @@ func (e *external) read(ctx context.Context, s *v1alpha1.Subscription, from view
 	if readsTarget {
 		in.Target = e.targets.read(ctx, s, in.Self)
 	}
+	if from.live && in.Self.Active() {
+		e.awaitMembers(ctx, &in)
+	}
 	return in
 }
 

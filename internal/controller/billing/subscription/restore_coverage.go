@@ -80,6 +80,11 @@ func (e *external) coversAfterRestore(ctx context.Context, of, recorded family.M
 	if e.mirror.OriginalUID(provider.UID) != recorded.UID && e.mirror.Unmatched(provider.UID) {
 		return false // A new Subscription has taken the name.
 	}
+	return e.wouldCover(ctx, of, recorded)
+}
+
+// wouldCover reports whether a recorded provider's place in the family lets it cover the member of.
+func (e *external) wouldCover(ctx context.Context, of, recorded family.Member) bool {
 	known := map[ref.Key]family.Member{recorded.Key: recorded}
 	if err := e.addAncestors(ctx, known, recorded); err != nil {
 		return false

@@ -104,7 +104,7 @@ func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, 
 	v := postgres.Subscription{
 		Object: postgres.Object{
 			Namespace: s.Namespace, Name: s.Name, UID: string(s.UID), Generation: s.Generation,
-			Labels: s.Labels, Annotations: s.Annotations,
+			Labels: recordedLabels(s, stored), Annotations: s.Annotations,
 		},
 		OfferingNamespace: s.Spec.OfferingRef.Namespace,
 		OfferingName:      s.Spec.OfferingRef.Name,

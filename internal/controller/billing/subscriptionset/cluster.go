@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -31,8 +32,8 @@ type cluster struct {
 	inNamespace map[string][]*v1alpha1.Subscription
 	bySource    map[string][]*v1alpha1.Subscription // By the namespaces that they meter; "" is any.
 
-	// isOpen reports whether the database has an active Subscription of this name, Offering and parent.
-	isOpen func(key, offering, parent ref.Key) bool
+	// openMembers returns the members of this name that the database has as active.
+	openMembers func(ref.Key) []mirror.OpenMember
 }
 
 // readCluster lists all objects that decide needs. A Subscription can meter any namespace,

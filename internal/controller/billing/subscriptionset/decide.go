@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -68,13 +69,12 @@ func (p *planner) readiness() metav1.Condition {
 	return v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, "the set can create Subscriptions")
 }
 
-// isMember reports whether s has the set's label, or has only lost it.
+// isMember reports whether s has the set's label, or continues the record of a member.
 func (p *planner) isMember(s *v1alpha1.Subscription) bool {
 	if set := objects.SetOf(s); set != "" {
 		return set == p.set.Name
 	}
-	return slices.Contains(p.names, s.Name) && objects.FollowsTemplate(p.set, s) &&
-		!slices.ContainsFunc(s.Spec.UsageSources, func(u v1alpha1.UsageSource) bool { return u.Namespace != s.Namespace })
+	return p.resemblesMember(s) && s.Status.DeactivatedAt == nil && p.isOpen(p.set, s.Namespace, s.Name)
 }
 
 // leave handles a namespace that the set does not select.
@@ -221,7 +221,7 @@ func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
 	case successor == nil:
 		next = "it is replaced once the offering is ready"
 		if p.ready.Status == metav1.ConditionTrue && old.DeletionTimestamp == nil {
-			p.create(old.Namespace, p.names, &metav1.Time{Time: p.paidUntil(old)})
+			p.create(old.Namespace, p.names, p.changeDate(old))
 		}
 	default:
 		next = p.handOver(old, after, successor)
@@ -234,28 +234,49 @@ func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
 func (p *planner) handOver(old, after, successor *v1alpha1.Subscription) string {
 	repaired, at := conform(p.set, successor), successor.Spec.StartsAt
 	next := fmt.Sprintf("its successor %s waits: %s", successor.Name, readyMessage(successor))
-	switch {
-	case at != nil && at.Equal(old.Spec.EndsAt) && !at.After(p.now), onlyWaitsForStart(successor) && at.After(p.now):
+	// The status of a new or edited successor does not tell whether it will start.
+	undecided := p.unreconciled(successor) || statusIsStale(successor) || !equality.Semantic.DeepEqual(successor.Spec, repaired.Spec)
+	// Without the Offering, the fee period that determined the date is unknown.
+	switch due := p.changeDate(old); {
+	case at == nil, at.After(due.Time) && p.offerings[old.Spec.OfferingRef.String()] != nil:
+		repaired.Spec.StartsAt = due
+		if due.Equal(old.Spec.EndsAt) {
+			after.Spec.EndsAt = due
+		}
+	case at.Equal(old.Spec.EndsAt) && (undecided || !at.After(p.now)), onlyWaitsForStart(successor) && at.After(p.now):
 		after.Spec.EndsAt = at
 		next = fmt.Sprintf("%s replaces it at %s", successor.Name, at.UTC().Format(time.RFC3339))
-	case at == nil || at.Sub(p.now) < settleTime && !p.unreconciled(successor):
-		repaired.Spec.StartsAt = &metav1.Time{Time: p.paidUntil(old)} // It would miss its date, and then overlap.
+	case at.Sub(p.now) < settleTime && !undecided:
+		repaired.Spec.StartsAt = p.paidUntil(old, p.now.Add(2*settleTime)) // It would miss its date, and then overlap.
 	}
 	p.patch(successor, repaired)
 	return next
 }
 
-// paidUntil returns the next end of the fee period of s, or of the hour if there is no fee.
+func statusIsStale(s *v1alpha1.Subscription) bool {
+	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady)
+	return ready != nil && ready.ObservedGeneration < s.Generation
+}
+
+// changeDate returns when a successor replaces s. A change that is already scheduled keeps
+// its date, however close. Any other end date is an edit.
+func (p *planner) changeDate(s *v1alpha1.Subscription) *metav1.Time {
+	if at := p.paidUntil(s, p.now); at.Equal(s.Spec.EndsAt) {
+		return at
+	}
+	return p.paidUntil(s, p.now.Add(2*settleTime))
+}
+
+// paidUntil returns the end of the fee period of s that contains t, or of the hour if there is no fee.
 // Ending it earlier would charge two fees for the rest of the period.
-func (p *planner) paidUntil(s *v1alpha1.Subscription) time.Time {
-	earliest := p.now.Add(2 * settleTime)
+func (p *planner) paidUntil(s *v1alpha1.Subscription, t time.Time) *metav1.Time {
 	if o := p.offerings[s.Spec.OfferingRef.String()]; o != nil {
 		if terms, err := objects.Terms(o.Spec.Pricing); err == nil && terms.Fee != nil {
 			fee := terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: s.Status.ActivatedAt.Time})
-			return fee.Boundary(fee.Ticks(earliest) + 1)
+			return &metav1.Time{Time: fee.Boundary(fee.Ticks(t) + 1)}
 		}
 	}
-	return hour.Of(earliest).Add(hour.Length)
+	return &metav1.Time{Time: hour.Of(t).Add(hour.Length)}
 }
 
 func (p *planner) exceptf(namespace, reason, format string, args ...any) {

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -18,6 +19,7 @@ var (
 	now   = time.Date(2027, time.January, 20, 10, 30, 0, 0, time.UTC)
 	early = metav1.NewTime(now.AddDate(0, 0, -10))
 	first = metav1.Date(2027, time.February, 1, 0, 0, 0, 0, time.UTC)
+	march = metav1.NewTime(first.AddDate(0, 1, 0))
 )
 
 type (
@@ -110,7 +112,8 @@ func TestDecide(t *testing.T) {
 		edits       []func(*set)
 		subs        []sub
 		rivals      []set
-		open        string // The name of a Subscription to "standard" that the database has as active.
+		open        string        // The name of a member to "standard" that the database has as active.
+		left        time.Duration // The time until first, if it is not now.
 		terminating bool
 		want        string
 	}{
@@ -122,12 +125,19 @@ func TestDecide(t *testing.T) {
 
 		"SourcesEdited":    {subs: []sub{subscription("all", "standard", of("all"), sources())}, want: "patch all"},
 		"EndSet":           {subs: []sub{subscription("all", "standard", of("all"), ends(first))}, want: "patch all"},
-		"LabelRemoved":     {subs: []sub{subscription("all", "standard", sources())}, want: "patch all"},
+		"LabelRemoved":     {subs: []sub{subscription("all", "standard", sources())}, open: "all", want: "patch all"},
 		"DeletedButBilled": {subs: []sub{subscription("all", "standard", of("all"), deleted)}, open: "all"},
 		"GoneAndSwapped":   {subs: []sub{subscription("mine", "cpu")}, open: "all-3", want: "create all-3"},
 		"GoneAndSquatted":  {subs: []sub{subscription("all", "cpu")}, open: "all", want: "create all-2"},
 		"Ended":            {subs: []sub{subscription("all", "standard", of("all"), ended)}, want: "delete all; create all-2"},
 		"DoesNotActivate":  {subs: []sub{subscription("all", "standard", of("all"), waits(v1alpha1.ReasonOfferingNotReady))}, want: "NotActive"},
+
+		"HandWritten":    {subs: []sub{subscription("all", "standard", ends(first))}, want: "AlreadyMetered"},
+		"HandWrittenFee": {subs: []sub{subscription("all", "standard", sources())}, want: "PartlyMetered"},
+		"SwappedInPlace": {
+			open: "all", want: "patch all",
+			subs: []sub{subscription("all", "standard", sources(v1alpha1.UsageSource{Namespace: "shop", Name: "none"}, v1alpha1.UsageSource{Namespace: "b", Name: "none"}))},
+		},
 
 		"Metered":          {subs: []sub{subscription("mine", "standard")}, want: "AlreadyMetered"},
 		"OneMeter":         {subs: []sub{subscription("mine", "cpu")}, want: "PartlyMetered"},
@@ -167,6 +177,31 @@ func TestDecide(t *testing.T) {
 			edits: []func(*set){prune}, want: "patch all-2 from 2027-02-01; Outdated",
 			subs: []sub{old, subscription("all-2", "standard", of("all"), starts(early), waits(v1alpha1.ReasonOfferingNotReady))},
 		},
+		"SuccessorDeletedLate": {
+			edits: []func(*set){prune}, left: 90 * time.Second, want: "create all-2 from 2027-02-01; Outdated", subs: []sub{oldWithEnd},
+		},
+		"SuccessorRecreatedLate": {
+			edits: []func(*set){prune}, left: 30 * time.Second, want: "Outdated",
+			subs: []sub{oldWithEnd, subscription("all-2", "standard", of("all"), starts(first), brandNew)},
+		},
+		"SuccessorPostponedLate": {
+			edits: []func(*set){prune}, left: 90 * time.Second, want: "patch all-2 from 2027-02-01; Outdated",
+			subs: []sub{oldWithEnd, subscription("all-2", "standard", of("all"), starts(march), waits(v1alpha1.ReasonNotStarted))},
+		},
+		"SuccessorBlockedByAnEdit": {
+			edits: []func(*set){prune}, left: 30 * time.Second, want: "patch all-2 from 2027-02-01; Outdated",
+			subs: []sub{oldWithEnd, subscription("all-2", "standard", of("all"), starts(first), waits(v1alpha1.ReasonTargetNotFound), func(s *sub) {
+				s.Spec.Lifecycle = &v1alpha1.SubscriptionLifecycle{TargetRef: &v1alpha1.TargetReference{Name: "none"}}
+			})},
+		},
+		"SuccessorBlockedLate": {
+			edits: []func(*set){prune}, left: 30 * time.Second, want: "patch all-2 from 2027-03-01; patch all; Outdated",
+			subs: []sub{oldWithEnd, subscription("all-2", "standard", of("all"), starts(first), waits(v1alpha1.ReasonOfferingNotReady))},
+		},
+		"ChangeRequestedLate": {edits: []func(*set){prune}, left: 90 * time.Second, subs: []sub{old}, want: "create all-2 from 2027-03-01; Outdated"},
+		"EndPostponed": {
+			edits: []func(*set){prune}, subs: []sub{subscription("all", "cpu", of("all"), ends(march))}, want: "create all-2 from 2027-02-01; Outdated",
+		},
 		"PredecessorEndedEarly": {subs: []sub{subscription("all", "cpu", of("all"), ended, deleted), successor}, want: "patch all-2"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -181,7 +216,16 @@ func TestDecide(t *testing.T) {
 			offerings := []v1alpha1.Offering{offering("standard", "cpuHour", "ramGbHour"), offering("cpu", "cpuHour"), offering("support")}
 			c := newCluster(append(tc.rivals, s), []metav1.PartialObjectMetadata{ns}, offerings, tc.subs)
 			c.now, c.wall = now, now
-			c.isOpen = func(key, offering, _ ref.Key) bool { return key.Name == tc.open && offering.Name == "standard" }
+			if tc.left > 0 {
+				c.now = first.Add(-tc.left)
+			}
+			c.openMembers = func(key ref.Key) []mirror.OpenMember {
+				if key.Name != tc.open {
+					return nil
+				}
+				owner, _, _ := strings.Cut(tc.open, "-")
+				return []mirror.OpenMember{{Set: owner, Offering: ref.Key{Namespace: "catalogue", Name: "standard"}}}
+			}
 			if diff := cmp.Diff(tc.want, strings.Join(describe(decide(&s, c)), "; ")); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}

@@ -98,7 +98,7 @@ func (e *external) decide(ctx context.Context, set *v1alpha1.SubscriptionSet, ca
 	}
 	c.now = e.clock.Now()
 	c.wall = c.now.Add(-e.clockOffset)
-	c.isOpen = func(key, offering, parent ref.Key) bool { return e.mirror.IsOpen(ctx, key, offering, parent) }
+	c.openMembers = func(key ref.Key) []mirror.OpenMember { return e.mirror.OpenMembers(ctx, key) }
 	e.plan = decide(set, c)
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -57,20 +58,30 @@ func (p *planner) otherSet(ns *metav1.PartialObjectMetadata) string {
 // interrupted returns the name of a Subscription of the set that is still billed although its
 // object is gone, or "". An object of that name continues it.
 func (c *cluster) interrupted(set *v1alpha1.SubscriptionSet, namespace string) string {
-	t := set.Spec.Template.Spec
-	var parent ref.Key
-	if t.Parent != nil {
-		parent = key(t.Parent.SubscriptionRef)
-	}
 	for _, name := range objects.MemberNames(set.Name) {
 		if s := c.named(namespace, name); s != nil && objects.FollowsTemplate(set, s) {
 			continue
 		}
-		if c.isOpen(ref.Key{Namespace: namespace, Name: name}, key(t.OfferingRef), parent) {
+		if c.isOpen(set, namespace, name) {
 			return name
 		}
 	}
 	return ""
+}
+
+// isOpen reports whether the database has an active member of this name that follows the template.
+func (c *cluster) isOpen(set *v1alpha1.SubscriptionSet, namespace, name string) bool {
+	t := set.Spec.Template.Spec
+	want := mirror.OpenMember{Set: set.Name, Offering: key(t.OfferingRef)}
+	if t.Parent != nil {
+		want.Parent = key(t.Parent.SubscriptionRef)
+	}
+	return slices.Contains(c.openMembers(ref.Key{Namespace: namespace, Name: name}), want)
+}
+
+// resemblesMember reports whether s has no set's label, but a member's name, Offering and parent.
+func (p *planner) resemblesMember(s *v1alpha1.Subscription) bool {
+	return objects.SetOf(s) == "" && slices.Contains(p.names, s.Name) && objects.FollowsTemplate(p.set, s)
 }
 
 func key(r v1alpha1.ObjectReference) ref.Key { return ref.Key{Namespace: r.Namespace, Name: r.Name} }
@@ -90,7 +101,9 @@ func (o overlap) String() string {
 func (p *planner) overlap(namespace string, counts func(*v1alpha1.Subscription) bool) (found overlap) {
 	wanted := p.set.Spec.Template.Spec.OfferingRef
 	own := meters(p.offerings[wanted.String()])
-	for _, s := range slices.Concat(p.bySource[namespace], p.bySource[""]) {
+	// These count whatever their sources: a member beside one would charge the fee twice.
+	similar := slices.DeleteFunc(slices.Clone(p.inNamespace[namespace]), func(s *v1alpha1.Subscription) bool { return !p.resemblesMember(s) })
+	for _, s := range slices.Concat(p.bySource[namespace], p.bySource[""], similar) {
 		if !counts(s) || s.Namespace == namespace && p.isMember(s) {
 			continue
 		}
