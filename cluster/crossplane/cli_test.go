@@ -57,12 +57,14 @@ func newCLIFixture(t *testing.T, root string) cliFixture {
 	if err := os.WriteFile(filepath.Join(c.extensions, "provider.yaml"), []byte(provider), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	definition, err := os.ReadFile(filepath.Join(root, "examples", "tenant", "definition.yaml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(c.extensions, "definition.yaml"), definition, 0o600); err != nil {
-		t.Fatal(err)
+	for _, dir := range []string{"tenant", "tenant/customer"} {
+		definition, err := os.ReadFile(filepath.Join(root, "examples", dir, "definition.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(c.extensions, filepath.Base(dir)+".yaml"), definition, 0o600); err != nil {
+			t.Fatal(err)
+		}
 	}
 	c.cacheCRDs(t, core.Path(toolbox.CrossplaneCRDs))
 	return c
@@ -144,7 +146,7 @@ func TestConformanceCLI(t *testing.T) {
 		"Collectors": {reason: "The collector examples are valid.", resources: filepath.Join(root, "examples", "collectors"), want: valid},
 		"Tenant": {
 			reason: "The Tenant and Composition are valid; function input schemas are unavailable.", resources: filepath.Join(root, "examples", "tenant"),
-			want: "2 missing schemas, 12 success cases, 0 failure cases",
+			want: "3 missing schemas, 26 success cases, 0 failure cases",
 		},
 		"Installation": {reason: "The installation manifests are valid.", resources: filepath.Join(root, "examples", "crossplane"), want: valid},
 		"Rendered":     {reason: "The composed resources are valid.", resources: composed(t, root, "audited.yaml"), want: valid},

@@ -121,3 +121,4 @@ data:
 
   # The example Tenant. Add your own composite resources here.
   resource.customizations.health.platform.example.org_Tenant: *health
+  resource.customizations.health.platform.example.org_Customer: *health

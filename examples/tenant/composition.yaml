@@ -76,8 +76,19 @@ spec:
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.addOns.web.monthMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.addOns.web.monthProjectedMicros}
               - {type: ToCompositeFieldPath, fromFieldPath: status.lastMonth, toFieldPath: status.addOns.web.lastMonth}
+          - name: seats-status
+            patches:
+              - {type: ToCompositeFieldPath, fromFieldPath: metadata.name, toFieldPath: status.seats.subscription}
+              - {type: ToCompositeFieldPath, fromFieldPath: spec.offeringRef.name, toFieldPath: status.seats.offering}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.ready, toFieldPath: status.seats.ready}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.activatedAt, toFieldPath: status.seats.activatedAt}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.deactivatedAt, toFieldPath: status.seats.deactivatedAt}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.seats.conditions}
+              - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].current', toFieldPath: status.seats.monthMicros}
+              - {type: ToCompositeFieldPath, fromFieldPath: 'status.costs[2].projected', toFieldPath: status.seats.monthProjectedMicros}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.lastMonth, toFieldPath: status.seats.lastMonth}
         # Always set usageSources, even if empty: Crossplane reverts manual edits only to
-        # fields that it manages.
+        # fields that it manages. Without spec.proration, the Offering of the base applies.
         resources:
           # The standard plan: an hourly fee plus workload usage.
           - name: standard
@@ -89,6 +100,7 @@ spec:
                 usageSources: []
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: platform-standard-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard'}}]}
               - {fromFieldPath: spec.workloads, toFieldPath: spec.usageSources}
               - {type: PatchSet, patchSetName: plan-status}
@@ -101,6 +113,7 @@ spec:
                 usageSources: []
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: backup-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard-backup'}}]}
               - {type: PatchSet, patchSetName: below-standard}
               - {type: PatchSet, patchSetName: backup-status}
@@ -113,6 +126,7 @@ spec:
                 usageSources: []
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: audit-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard-audit'}}]}
               - {type: PatchSet, patchSetName: below-standard}
               - {type: PatchSet, patchSetName: audit-status}
@@ -129,6 +143,7 @@ spec:
                   targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: managed-web-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard-web'}}]}
               - {type: PatchSet, patchSetName: below-standard}
               - {fromFieldPath: metadata.namespace, toFieldPath: spec.lifecycle.targetRef.namespace}
@@ -144,6 +159,7 @@ spec:
                 usageSources: []
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: platform-business-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business'}}]}
               - {fromFieldPath: spec.workloads, toFieldPath: spec.usageSources}
               - {type: PatchSet, patchSetName: plan-status}
@@ -156,6 +172,7 @@ spec:
                 usageSources: []
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: backup-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business-backup'}}]}
               - {type: PatchSet, patchSetName: below-business}
               - {type: PatchSet, patchSetName: backup-status}
@@ -168,6 +185,7 @@ spec:
                 usageSources: []
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: audit-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business-audit'}}]}
               - {type: PatchSet, patchSetName: below-business}
               - {type: PatchSet, patchSetName: audit-status}
@@ -184,11 +202,43 @@ spec:
                   targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
             patches:
               - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: spec.proration, toFieldPath: spec.offeringRef.name, transforms: [{type: map, map: {Exact: managed-web-exact}}]}
               - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business-web'}}]}
               - {type: PatchSet, patchSetName: below-business}
               - {fromFieldPath: metadata.namespace, toFieldPath: spec.lifecycle.targetRef.namespace}
               - {fromFieldPath: metadata.namespace, toFieldPath: 'spec.usageSources[0].namespace'}
               - {type: PatchSet, patchSetName: web-status}
+          # Seats have no fee and are billed by the second, so they need no -exact Offering.
+          - name: standard-seats
+            base:
+              apiVersion: finops.stakater.com/v1alpha1
+              kind: Subscription
+              spec:
+                offeringRef: {name: seats, namespace: catalogue}
+                usageSources: []
+                quantities:
+                  - {meter: seats, value: "0"}
+            patches:
+              - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-standard-seats'}}]}
+              - {type: PatchSet, patchSetName: below-standard}
+              - {fromFieldPath: spec.seats, toFieldPath: 'spec.quantities[0].value', transforms: [{type: convert, convert: {toType: string}}]}
+              - {type: PatchSet, patchSetName: seats-status}
+          - name: business-seats
+            base:
+              apiVersion: finops.stakater.com/v1alpha1
+              kind: Subscription
+              spec:
+                offeringRef: {name: seats, namespace: catalogue}
+                usageSources: []
+                quantities:
+                  - {meter: seats, value: "0"}
+            patches:
+              - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-business-seats'}}]}
+              - {type: PatchSet, patchSetName: below-business}
+              - {fromFieldPath: spec.seats, toFieldPath: 'spec.quantities[0].value', transforms: [{type: convert, convert: {toType: string}}]}
+              - {type: PatchSet, patchSetName: seats-status}
     # Every resource above needs a filter, or it is composed for all Tenants. The
     # has() guards allow rendering without the XRD's defaults.
     - step: what-is-ordered
@@ -226,6 +276,10 @@ spec:
             expression: >-
               observed.composite.resource.spec.plan == "business" && has(observed.composite.resource.spec.addOns) &&
               has(observed.composite.resource.spec.addOns.web) && observed.composite.resource.spec.addOns.web == true
+          - name: standard-seats
+            expression: observed.composite.resource.spec.plan == "standard" && has(observed.composite.resource.spec.seats)
+          - name: business-seats
+            expression: observed.composite.resource.spec.plan == "business" && has(observed.composite.resource.spec.seats)
     - step: readiness
       functionRef:
         name: function-auto-ready

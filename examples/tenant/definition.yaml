@@ -35,6 +35,9 @@ spec:
             spec:
               type: object
               required: [team, plan]
+              x-kubernetes-validations:
+                - rule: has(self.proration) == has(oldSelf.proration) || self.plan != oldSelf.plan
+                  message: proration selects the Offerings, which a Subscription cannot change; set or remove it together with a change of plan
               properties:
                 team:
                   type: string
@@ -45,6 +48,15 @@ spec:
                   type: string
                   description: The platform plan. Changing it replaces all Subscriptions, including those of add-ons.
                   enum: [standard, business]
+                proration:
+                  type: string
+                  description: Exact charges fees for the active seconds only, so that no time is paid twice after a plan change. If omitted, the last hour is charged in full.
+                  enum: [Exact]
+                seats:
+                  type: integer
+                  description: The number of user seats, billed by the second. It needs seats/catalogue.yaml. Removing the field deletes their Subscription.
+                  minimum: 0
+                  maximum: 100000
                 addOns:
                   type: object
                   description: Optional add-ons. Setting one to true creates a Subscription; setting it to false or removing it deletes the Subscription.
@@ -97,6 +109,7 @@ spec:
                           message: {type: string}
                           lastTransitionTime: {type: string, format: date-time}
                           observedGeneration: {type: integer, format: int64}
+                seats: {type: object, description: 'The Subscription to the seats.', properties: *subscription}
                 addOns:
                   type: object
                   description: The Subscriptions to the add-ons.

@@ -31,6 +31,8 @@ spec:
       expression: >-
         [request.namespace] +
         namespaceObject.metadata.?annotations[?'platform.example.org/workload-namespaces'].orValue('').split(',').map(n, n.trim())
+    - name: customers
+      expression: variables.before.?metadata.?ownerReferences.orValue([]).filter(o, o.kind == 'Customer')
   validations:
     - expression: variables.platform || variables.addedWorkloads.all(w, w.namespace in variables.teamNamespaces)
       reason: Forbidden
@@ -41,6 +43,18 @@ spec:
     - expression: variables.platform || oldObject == null || variables.after.spec.team == variables.before.spec.team
       reason: Forbidden
       message: "spec.team attributes charges; ask the platform team to change it"
+    - expression: variables.platform || variables.after.spec.?seats.orValue(0) >= variables.before.?spec.?seats.orValue(0)
+      reason: Forbidden
+      message: "spec.seats can only be raised; ask the platform team to lower it"
+    - expression: variables.platform || variables.after.spec.?proration == variables.before.?spec.?proration
+      reason: Forbidden
+      message: "spec.proration is a billing term; ask the platform team to set or remove it"
+    # Crossplane would revert the plan, and each of the two changes ends every Subscription.
+    - expression: >-
+        variables.platform || variables.customers.all(o,
+        o in variables.after.metadata.?ownerReferences.orValue([]) && variables.after.spec.plan == variables.before.spec.plan)
+      reason: Forbidden
+      message: "a Customer owns this Tenant and sets its spec.plan; ask the platform team to change the Customer"
     - expression: variables.platform || variables.after.spec.?crossplane == variables.before.?spec.?crossplane
       reason: Forbidden
       message: "spec.crossplane is managed by Crossplane; leave it unchanged"
@@ -62,4 +76,30 @@ metadata:
   name: tenants.platform.example.org
 spec:
   policyName: tenants.platform.example.org
+  validationActions: [Deny]
+---
+# A Customer holds discounts and credits, so a role that lets a team edit it must not be enough.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: customers.platform.example.org
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [platform.example.org]
+        apiVersions: ["*"]
+        resources: [customers, customers/status]
+        operations: [CREATE, UPDATE, DELETE]
+  validations:
+    - expression: authorizer.group('platform.example.org').resource('tenants').subresource('status').check('update').allowed()
+      reason: Forbidden
+      message: "only the platform writes Customers; ask the platform team"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: customers.platform.example.org
+spec:
+  policyName: customers.platform.example.org
   validationActions: [Deny]

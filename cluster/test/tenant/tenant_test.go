@@ -118,6 +118,10 @@ func TestConformanceRender(t *testing.T) {
 		},
 		"add-on-taken-out": {reason: "Removing the field also disables the add-on.", spec: planOnly, observed: existing(plan, backup)},
 		"business":         {reason: "Changing the plan replaces every Subscription.", spec: "plan: business\n  addOns: {backup: true}", observed: existing(plan, backup)},
+		"exact": {
+			reason: "Exact proration selects other Offerings under the same names, and seats become a quantity.",
+			spec:   "plan: business\n  proration: Exact\n  seats: 100000\n  addOns: {backup: true, audit: true, web: true}",
+		},
 		"plan-withdrawn": {
 			reason: "Removing the plan deactivates its children and leaves the Tenant not ready.", spec: audited, composition: render.compositionWithoutPlan(t),
 			observed: existing(newSubscription("standard-backup", "backup", deactivatedStatus, parentDeactivated), newSubscription("standard-audit", "audit", deactivatedStatus, parentDeactivated)),
