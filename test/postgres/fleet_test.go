@@ -213,8 +213,23 @@ func TestFleet(t *testing.T) {
 		wantText(t, "\n,9.000000,us-3/billingaccounts/initech/", file)
 		wantText(t, "\n,3.000000,us-3/billingaccounts/initech/", file)
 		wantText(t, `BillingAccount "initech" not found`, run(1, command+" --fleet=us-1"))
-		wantText(t, "select no namespaces", run(2, command+" --fleet -n initech"))
+		wantText(t, "leave out -n", run(2, command+" --fleet -n initech"))
 		wantText(t, "invalid --account", run(2, "export --period 2027-01 --fleet --account="))
+	})
+
+	// The amounts are derived in the comment on billingtest.DB.Contract. One cluster has closed January.
+	t.Run("accounts", func(t *testing.T) {
+		billingtest.AddCluster(t, eu.db, "eu-3", "g").Contract(billingtest.Account{})
+		billingtest.AddCluster(t, us.db, "us-4", "f").Contract(billingtest.Account{})
+		plugin(t, 0, us.db.DSN, "us-4", "close --period 2027-01 --allow HoursMissing,ChargesNotFinal")
+		wantText(t, "\nacme,EUR,60.000000\nglobex,EUR,100.000000\n", run(0, "bill --fleet --period 2027-01 --by account -o csv"))
+		wantText(t, "total\neu-3,EUR,30.000000\nus-4,EUR,30.000000\n", run(0, "bill --fleet --period 2027-01 --account acme -o csv"))
+		for _, command := range []string{"statements --account acme", "statements us-4-000001", "export --account acme --period 2027-01"} {
+			if diff := cmp.Diff(plugin(t, 0, us.db.DSN, "us-4", command), run(0, command+" --fleet=eu-1,us-4")); diff != "" {
+				t.Errorf("%s: -cluster, +fleet:\n%s", command, diff)
+			}
+		}
+		wantText(t, `BillingAccount "acme" not found`, run(1, "bill --fleet=eu-1 --account acme"))
 	})
 
 	t.Run("nothing counts twice", func(t *testing.T) {
@@ -276,6 +291,6 @@ func TestFleet(t *testing.T) {
 			t.Errorf("the failed export left a file: %v", err)
 		}
 		run(0, "fleet remove us")
-		wantText(t, "cluster copied,eu-1,eu-2,restored\n", run(0, "bill --fleet"))
+		wantText(t, "cluster copied,eu-1,eu-2,eu-3,restored\n", run(0, "bill --fleet"))
 	})
 }

@@ -53,9 +53,12 @@ func TestPage(t *testing.T) {
 		_, _ = os.Stat(path)
 	}
 
+	accounts := billingtest.New(t)
+	accounts.Contract(billingtest.Account{})
 	node := command(t, "node", "--test-reporter=spec", "page.test.js")
 	node.Env = append(os.Environ(), "CHROMIUM="+chromium, "PLUGIN="+plugin, "MARKUP="+markup, "SCREENSHOTS="+os.Getenv("SCREENSHOTS"),
-		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN, "CUSTOM_DSN="+custom(t).DSN)
+		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN, "CUSTOM_DSN="+custom(t).DSN,
+		"ACCOUNTS_DSN="+accounts.DSN)
 	run(t, node)
 }
 

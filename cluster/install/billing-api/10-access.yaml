@@ -16,6 +16,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+  # The same for an account.
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [get]
   # To preview deletions.
   - apiGroups: [finops.stakater.com]
     resources: [offerings, pricebooks, subscriptions]
@@ -49,3 +53,26 @@ rules:
   - apiGroups: [billing.finops.stakater.com]
     resources: [bills, explanations, exports, impacts, statements]
     verbs: [get, list]
+  # Accounts are cluster-scoped, so this has no effect in a RoleBinding.
+  - apiGroups: [finops.stakater.com]
+    resources: [billingaccounts]
+    verbs: [get]
+---
+# It only lets a request through kube-apiserver. The billing API then requires the
+# permission to get the BillingAccount of that name.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billing-account-reports
+rules:
+  - apiGroups: [billing.finops.stakater.com]
+    resources: [billingaccounts/bills, billingaccounts/explanations, billingaccounts/exports, billingaccounts/statements]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: finops-operator-billing-account-reports
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: finops-operator-billing-account-reports}
+subjects:
+  - {apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:authenticated"}

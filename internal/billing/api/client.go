@@ -30,6 +30,9 @@ type Client struct {
 	// Warn, if set, receives the warnings of each response.
 	Warn func(warning string)
 
+	// Account, if set, selects the reports of this BillingAccount instead of the namespaces'.
+	Account string
+
 	http       *http.Client
 	server     string
 	namespaces []string
@@ -78,6 +81,11 @@ func (c *Client) Explain(ctx context.Context, q explain.Request) (explain.Report
 	return body.Report, err
 }
 
+// ExplainAccount shows how a month of c.Account is settled.
+func (c *Client) ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error) {
+	return getJSON[explain.Account](ctx, c, Explanations, url.Values{"period": {month.String()}})
+}
+
 // Statements lists the issued statements.
 func (c *Client) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
 	values := url.Values{"number": {f.Number}}
@@ -100,9 +108,6 @@ func (c *Client) Export(ctx context.Context, q export.Request, w io.Writer) (int
 	values := url.Values{
 		"period": {q.Month.String()}, "format": {string(q.Format)}, "granularity": {string(q.Granularity)},
 		"focus-version": {string(q.Version)}, "include-provisional": {strconv.FormatBool(q.IncludeProvisional)},
-	}
-	if q.Account != "" {
-		values.Set("account", q.Account)
 	}
 	return UnknownRows, c.get(ctx, Exports, values, func(body io.Reader) error {
 		_, err := io.Copy(w, body)
@@ -146,7 +151,11 @@ func getJSON[T any](ctx context.Context, c *Client, resource Resource, values ur
 // get requests a resource with the non-empty values.
 func (c *Client) get(ctx context.Context, resource Resource, values url.Values, read func(io.Reader) error) error {
 	maps.DeleteFunc(values, func(_ string, v []string) bool { return v[0] == "" })
-	response, status := c.send(ctx, Route{Resource: resource, Namespaces: c.namespaces}.URL(values))
+	route := Route{Resource: resource, Account: c.Account}
+	if c.Account == "" {
+		route.Namespaces = c.namespaces
+	}
+	response, status := c.send(ctx, route.URL(values))
 	if status != nil {
 		return status.billingError()
 	}
@@ -177,11 +186,11 @@ func (c *Client) send(ctx context.Context, pathAndQuery string) (*http.Response,
 		return response, nil
 	}
 	defer func() { _ = response.Body.Close() }()
-	return nil, statusOf(response)
+	return nil, statusOf(response, strings.HasPrefix(pathAndQuery, Prefix+"/"+AccountsResource+"/"))
 }
 
 // statusOf reads a failed response, which may come from the API server or a proxy.
-func statusOf(response *http.Response) *StatusError {
+func statusOf(response *http.Response, ofAccount bool) *StatusError {
 	var s metav1.Status
 	isStatus := json.NewDecoder(response.Body).Decode(&s) == nil && s.Kind == "Status"
 	s.Code = int32(response.StatusCode) //nolint:gosec // It has three digits.
@@ -190,6 +199,8 @@ func statusOf(response *http.Response) *StatusError {
 		return Errorf(s.Code, "the cluster does not serve %s: install the billing API (chart value billingAPI.enabled), or add --database", Group)
 	case !isStatus:
 		return Errorf(s.Code, "the billing API responded with %s; run kubectl finops doctor", response.Status)
+	case s.Code == http.StatusForbidden && ofAccount:
+		s.Message += "; ask for the permission to get this BillingAccount"
 	case s.Code == http.StatusForbidden:
 		s.Message += "; select your namespaces with -n, or ask for the ClusterRole finops-operator-billing-viewer-role"
 	}

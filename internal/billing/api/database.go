@@ -20,6 +20,7 @@ import (
 type Database struct {
 	Store   *report.Store
 	Scope   report.Scope
+	Account string                        // If set, bills, statements and exports are those of this BillingAccount.
 	Cluster func() (client.Client, error) // Only Impact needs it.
 	Now     time.Time
 	Warn    func(warning string) // May be nil. It is called before any output.
@@ -33,23 +34,40 @@ func read[T any](ctx context.Context, d Database, query func(*report.Snapshot) (
 	return result, err
 }
 
-// readSums is read for the reports in which a wrong namespace would read as zero.
+// accountsOmitted is the warning for a Scope with NoAccounts. The page looks for its start.
+const accountsOmitted = "BillingAccounts are left out: their statements, pooled monthly terms, discounts, shortfalls and prepaid credits " +
+	"need the permission to get all billingaccounts.finops.stakater.com"
+
+// readSums is read for the reports in which a wrong namespace would read as zero, and which
+// can have the amounts of accounts.
 func readSums[T any](ctx context.Context, d Database, query func(*report.Snapshot) (T, error)) (T, error) {
 	return read(ctx, d, func(s *report.Snapshot) (result T, _ error) {
 		if err := s.CheckNamespaces(ctx, d.Warn); err != nil {
 			return result, err
 		}
-		return query(s)
+		if !s.Scope.NoAccounts || !s.Scope.All() {
+			return query(s)
+		}
+		limited, err := s.WithoutAccounts(ctx)
+		if err != nil {
+			return result, err
+		}
+		if !limited.Scope.All() && d.Warn != nil {
+			d.Warn(accountsOmitted)
+		}
+		return query(limited)
 	})
 }
 
 // Bill returns a bill as a tree.
 func (d Database) Bill(ctx context.Context, q report.Query) (report.Bill, error) {
+	q.Account = d.Account
 	return readSums(ctx, d, func(s *report.Snapshot) (report.Bill, error) { return s.Bill(ctx, q) })
 }
 
 // Groups returns a bill grouped by q.By.
 func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
+	q.Account = d.Account
 	b, err := readSums(ctx, d, func(s *report.Snapshot) (report.GroupedBill, error) { return s.GroupedBill(ctx, q) })
 	if err != nil {
 		return Groups{}, err
@@ -59,7 +77,11 @@ func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
 
 // Diff compares two periods.
 func (d Database) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
-	return readSums(ctx, d, func(s *report.Snapshot) (bill.Diff, error) { return s.Diff(ctx, before, after, by) })
+	return readSums(ctx, d, func(s *report.Snapshot) (bill.Diff, error) {
+		return report.Compare(before, after, func(p bill.Period) (report.GroupedBill, error) {
+			return s.GroupedBill(ctx, report.Query{Period: p, By: by, Account: d.Account})
+		})
+	})
 }
 
 // Explain shows how a Subscription's charges were computed.
@@ -67,8 +89,16 @@ func (d Database) Explain(ctx context.Context, q explain.Request) (explain.Repor
 	return read(ctx, d, func(s *report.Snapshot) (explain.Report, error) { return explain.Build(ctx, s, q) })
 }
 
+// ExplainAccount shows how a month of d.Account is settled.
+func (d Database) ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error) {
+	return read(ctx, d, func(s *report.Snapshot) (explain.Account, error) {
+		return explain.BuildAccount(ctx, s, d.Account, month)
+	})
+}
+
 // Statements lists the issued statements.
 func (d Database) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
+	f.Account = d.Account
 	return readSums(ctx, d, func(s *report.Snapshot) (list StatementList, err error) {
 		last, err := statements.LastClosed(ctx, s)
 		if err != nil {
@@ -95,5 +125,6 @@ func (d Database) Impact(ctx context.Context, subscriptions []string) (inspect.I
 
 // Export writes a month in the FOCUS format.
 func (d Database) Export(ctx context.Context, q export.Request, w io.Writer) (int, error) {
+	q.Account = d.Account
 	return readSums(ctx, d, func(s *report.Snapshot) (int, error) { return export.Write(ctx, s, q, w) })
 }

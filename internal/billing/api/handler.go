@@ -68,11 +68,15 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	p.now = h.Now().UTC()
-	respond := parsers[route.Resource](p)
+	parse := parsers[route.Resource]
+	if route.Account != "" {
+		parse = accountParsers[route.Resource]
+	}
+	respond := parse(p)
 	if err := p.err(); err != nil {
 		return err
 	}
-	db := Database{Scope: route.Scope(), Cluster: h.Cluster, Now: p.now, Warn: func(warning string) {
+	db := Database{Scope: route.Scope(), Account: route.Account, Cluster: h.Cluster, Now: p.now, Warn: func(warning string) {
 		if header, err := utilnet.NewWarningHeader(warningCode, "-", warning); err == nil {
 			w.Header().Add("Warning", header)
 		}

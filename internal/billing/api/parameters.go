@@ -22,6 +22,8 @@ type parameters struct {
 	now    time.Time // Resolves last-month.
 	known  []string
 	causes []metav1.StatusCause
+
+	ofAccount bool // The path names a BillingAccount.
 }
 
 func newParameters(query string) *parameters {
@@ -123,13 +125,6 @@ func oneOf[T ~string](allowed ...T) func(string) (T, error) {
 		}
 		return T(text), nil
 	}
-}
-
-func parseAccount(text string) (string, error) {
-	if text == "" {
-		return "", fmt.Errorf("invalid value %q: use the name of a BillingAccount, such as acme", text)
-	}
-	return text, nil
 }
 
 func parseSubscription(text string) (string, error) {

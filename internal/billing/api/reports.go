@@ -14,7 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// Reports returns the billing reports of one scope. A Database computes them, and a
+// Reports returns the billing reports of one scope or BillingAccount. A Database computes them, and a
 // Client requests them. Both return a *bill.InputError for an invalid request and a
 // *bill.RefusalError for one that a billing rule refuses.
 type Reports interface {
@@ -22,6 +22,7 @@ type Reports interface {
 	Groups(ctx context.Context, q report.Query) (Groups, error)
 	Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error)
 	Explain(ctx context.Context, q explain.Request) (explain.Report, error)
+	ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error)
 	Statements(ctx context.Context, f statements.Filter) (StatementList, error)
 	Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error)
 	// Export returns the number of rows, or UnknownRows. After an error, the output is incomplete.
@@ -59,6 +60,10 @@ type (
 		meterDescriptions
 
 		Holders int `json:"holders"`
+	}
+	accountBody struct {
+		explain.Account
+		meterDescriptions
 	}
 	statementsBody struct {
 		StatementList

@@ -28,6 +28,11 @@ var parsers = map[Resource]func(*parameters) responder{
 	Bills: parseBill, Explanations: parseExplanation, Exports: parseExport, Impacts: parseImpact, Statements: parseStatements,
 }
 
+// accountParsers replace parsers on the path of a BillingAccount.
+var accountParsers = map[Resource]func(*parameters) responder{
+	Bills: parseBill, Explanations: parseAccountExplanation, Exports: parseExport, Statements: parseStatements,
+}
+
 func respondJSON(report func(context.Context, Database) (any, error)) responder {
 	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		body, err := report(ctx, from)
@@ -60,8 +65,10 @@ func parseBill(p *parameters) responder {
 			return diffBody{Diff: d, meterDescriptions: described, Names: d.Names}, err
 		})
 	}
-	q.Subscription, q.FinalOnly = optional(p, "subscription", "", parseSubscription), p.isTrue("final-only")
-	q.Forecast = p.isTrue("forecast")
+	if !p.ofAccount { // Resolving it would tell whether another customer has that Subscription.
+		q.Subscription = optional(p, "subscription", "", parseSubscription)
+	}
+	q.FinalOnly, q.Forecast = p.isTrue("final-only"), p.isTrue("forecast")
 	if err := q.CheckForecast(p.now); err != nil && len(p.causes) == 0 {
 		p.reject("forecast", err.Error())
 	}
@@ -137,6 +144,22 @@ func parseExplanation(p *parameters) responder {
 	})
 }
 
+func parseAccountExplanation(p *parameters) responder {
+	month := required(p, "period", p.parseMonth)
+	return respondJSON(func(ctx context.Context, from Database) (any, error) {
+		a, err := from.ExplainAccount(ctx, month)
+		if err != nil {
+			return nil, err
+		}
+		meters := meterSet{}
+		for i := range a.Steps {
+			meters.add(a.Steps[i].Meter)
+		}
+		described, err := meters.describe(ctx, from)
+		return accountBody{Account: a, meterDescriptions: described}, err
+	})
+}
+
 func parseStatements(p *parameters) responder {
 	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", bill.Period{}, p.parseMonth)}
 	return respondJSON(func(ctx context.Context, from Database) (any, error) {
@@ -172,7 +195,6 @@ func parseExport(p *parameters) responder {
 		Granularity:        optional(p, "granularity", focus.Day, oneOf(focus.Granularities()...)),
 		Version:            optional(p, "focus-version", focus.V12, oneOf(focus.Versions()...)),
 		IncludeProvisional: p.isTrue("include-provisional"),
-		Account:            optional(p, "account", "", parseAccount),
 	}
 	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		w.Header().Set("Content-Type", exportTypes[q.Format])

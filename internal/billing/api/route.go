@@ -40,10 +40,14 @@ var Kinds = map[Resource]string{Bills: "Bill", Explanations: "Explanation", Expo
 // maxNamespaces bounds the access reviews that one request causes.
 const maxNamespaces = 100
 
-// A Route is what a request reads, and therefore what its caller must be allowed to list.
+// AccountsResource is the resource under which a BillingAccount has its reports as subresources.
+const AccountsResource = "billingaccounts"
+
+// A Route is what a request reads, and therefore what its caller must be allowed to read.
 type Route struct {
 	Resource   Resource
 	Namespaces []string // Nil for the whole cluster. The first is the one in the path.
+	Account    string   // The name of a BillingAccount. It excludes Namespaces.
 
 	filter []string // The parameter "namespace" on a cluster-wide path.
 }
@@ -52,6 +56,9 @@ type Route struct {
 func (r Route) URL(values url.Values) string {
 	u, query := url.URL{Path: Prefix}, url.Values{}
 	maps.Copy(query, values)
+	if r.Account != "" {
+		u.Path += "/" + AccountsResource + "/" + r.Account
+	}
 	if len(r.Namespaces) > 0 {
 		u.Path += "/namespaces/" + r.Namespaces[0]
 	}
@@ -73,14 +80,20 @@ func parseRoute(r *http.Request) (Route, *parameters, error) {
 	resource, valid := strings.CutPrefix(r.URL.Path, Prefix+"/")
 	if parts := strings.Split(resource, "/"); len(parts) == 3 && parts[0] == "namespaces" && isNamespace(parts[1]) {
 		route.Namespaces, resource = []string{parts[1]}, parts[2]
+	} else if len(parts) == 3 && parts[0] == AccountsResource && IsAccountName(parts[1]) && accountParsers[Resource(parts[2])] != nil {
+		route.Account, resource = parts[1], parts[2]
 	}
 	if route.Resource = Resource(resource); !valid || Kinds[route.Resource] == "" {
-		return Route{}, nil, Errorf(http.StatusNotFound, "unknown path: use %s[/namespaces/NAME]/RESOURCE with one of %v", Prefix, slices.Sorted(maps.Keys(Kinds)))
+		return Route{}, nil, Errorf(http.StatusNotFound, "unknown path: use %s[/namespaces/NAME]/RESOURCE with one of %v, or %[1]s/%[3]s/NAME/RESOURCE with one of %[4]v",
+			Prefix, slices.Sorted(maps.Keys(Kinds)), AccountsResource, slices.Sorted(maps.Keys(accountParsers)))
 	}
 	if r.Method != http.MethodGet {
 		return Route{}, nil, Errorf(http.StatusMethodNotAllowed, "the billing API is read-only: use GET")
 	}
 	p := newParameters(r.URL.RawQuery)
+	if p.ofAccount = route.Account != ""; p.ofAccount {
+		return route, p, nil
+	}
 	if names := optional(p, "namespace", nil, parseNamespaces); route.Namespaces == nil {
 		route.filter = names
 	} else {
@@ -88,6 +101,9 @@ func parseRoute(r *http.Request) (Route, *parameters, error) {
 	}
 	return route, p, nil
 }
+
+// IsAccountName reports whether a BillingAccount can have the name.
+func IsAccountName(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }
 
 func isNamespace(name string) bool { return len(validation.IsDNS1123Label(name)) == 0 }
 
@@ -99,11 +115,11 @@ func parseNamespaces(text string) ([]string, error) {
 	return names, nil
 }
 
-// DefaultNamespaces applies namespaces to the requests that name none. With nil, those
+// DefaultNamespaces applies namespaces to the requests that name none, and no account. With nil, those
 // requests stay cluster-wide.
 func DefaultNamespaces(namespaces []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if route, p, err := parseRoute(r); err == nil && p.causes == nil && route.Scope().All() {
+		if route, p, err := parseRoute(r); err == nil && p.causes == nil && route.Scope().All() && route.Account == "" {
 			route.Namespaces, r = namespaces, r.Clone(r.Context())
 			r.URL.Path, r.URL.RawQuery, _ = strings.Cut(route.URL(p.values), "?")
 		}

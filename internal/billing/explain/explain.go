@@ -1,5 +1,5 @@
 // Package explain builds the report of "kubectl finops explain", which shows how a
-// Subscription's charges were computed. A report that is limited to some namespaces omits
+// Subscription's charges or an account's month were computed. A report that is limited to some namespaces omits
 // PriceBook rates, markups, cluster totals and other namespaces' workload names. An
 // allocation is one of OpenCost's usage records.
 package explain
@@ -84,10 +84,19 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 			r.Charges[i].Steps = stepsOf(c, s.Scope)
 		}
 	}
-	if q.Meter != meter.Subscription {
-		err = r.addIncompleteHours(ctx, s, q.Meter)
-	}
+	err = r.addUsageNotes(ctx, s, q.Meter)
 	return r, err
+}
+
+// addUsageNotes adds what only meters have, and the fee does not.
+func (r *Report) addUsageNotes(ctx context.Context, s *report.Snapshot, selected meter.Name) error {
+	if selected == meter.Subscription {
+		return nil
+	}
+	if err := r.addIncompleteHours(ctx, s, selected); err != nil {
+		return err
+	}
+	return r.addTerms(ctx, s, selected)
 }
 
 // requireUsage refuses if retention has dropped the usage behind the steps of any charge.

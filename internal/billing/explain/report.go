@@ -25,6 +25,10 @@ type Report struct {
 	Charges          []Charge             `json:"charges"`
 	IdleShares       []IdleShare          `json:"idleShares"` // Empty unless the period is a closed month.
 
+	// Terms are set only for a month. They are estimates while it is open.
+	Terms          []MonthlyTerms `json:"terms,omitempty"`
+	TermsEstimated bool           `json:"termsEstimated,omitempty"`
+
 	Holders int `json:"-"` // How many Subscriptions have had the requested name.
 }
 

@@ -11,7 +11,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Selection is some of a hub's clusters. Its reports return the errors of the
@@ -22,12 +24,16 @@ type Selection struct {
 	Names []string             // IDs or ID@SERVER names. Empty selects all clusters.
 	Scope report.Scope         // Applies to each cluster.
 	Warn  func(warning string) // May be nil.
+
+	// Account, if set, selects the BillingAccounts of this name. Clusters without one are skipped.
+	Account string
 }
 
 // A session reads the selected clusters in one transaction.
 type session struct {
 	tx       pgx.Tx
 	scope    report.Scope
+	account  string
 	clusters []Cluster
 }
 
@@ -41,12 +47,34 @@ func (s Selection) read(ctx context.Context, read func(session) error) error {
 		if err != nil {
 			return err
 		}
-		selected := session{tx: tx, scope: s.Scope, clusters: chosen}
+		selected := session{tx: tx, scope: s.Scope, account: s.Account, clusters: chosen}
 		if err := selected.checkNamespaces(ctx, s.Warn); err != nil {
+			return err
+		}
+		if selected.clusters, err = selected.withAccount(ctx); err != nil {
 			return err
 		}
 		return read(selected)
 	})
+}
+
+// withAccount returns the clusters that have the selected account, or all if there is none.
+func (s session) withAccount(ctx context.Context) (clusters []Cluster, err error) {
+	if s.account == "" {
+		return s.clusters, nil
+	}
+	err = s.each(ctx, func(c Cluster, snapshot *report.Snapshot) error {
+		_, err := snapshot.Account(ctx, s.account)
+		if errors.Is(err, report.ErrNotFound) {
+			return nil
+		}
+		clusters = append(clusters, c)
+		return err
+	})
+	if err == nil && len(clusters) == 0 {
+		err = report.AccountNotFound(s.account)
+	}
+	return clusters, err
 }
 
 // checkNamespaces accepts a namespace that any of the clusters has.
@@ -106,7 +134,8 @@ func (s Selection) GroupedBill(ctx context.Context, q report.Query) (b report.Gr
 }
 
 func (s session) groupedBill(ctx context.Context, q report.Query) (report.GroupedBill, error) {
-	b := report.GroupedBill{Summary: report.Summary{From: q.Period.From, To: q.Period.To}, Items: bill.NewGrouping(q.By)}
+	q.Account = s.account
+	b := report.GroupedBill{Summary: report.Summary{Account: q.Account, From: q.Period.From, To: q.Period.To}, Items: bill.NewGrouping(q.By)}
 	var names []string
 	err := s.each(ctx, func(c Cluster, snapshot *report.Snapshot) error {
 		names = append(names, c.Name)
@@ -130,18 +159,52 @@ func (s Selection) Diff(ctx context.Context, before, after bill.Period, by []bil
 	return diff, err
 }
 
+// Statements returns the statements of each cluster in turn, and the last month that all of
+// them have closed, which is zero if one has closed none.
+func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []statement.Statement, lastClosed bill.Period, err error) {
+	f.Account, all = s.Account, []statement.Statement{}
+	err = s.read(ctx, func(session session) error {
+		if err := session.refuseSharedIDs(); err != nil {
+			return err
+		}
+		first := true
+		return session.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error {
+			last, err := statements.LastClosed(ctx, snapshot)
+			if err != nil {
+				return err
+			}
+			if first || last.To.Before(lastClosed.To) {
+				first, lastClosed = false, last
+			}
+			own, err := statements.List(ctx, snapshot, f)
+			if all = append(all, own...); errors.Is(err, report.ErrNotFound) { // Another cluster may have the number.
+				return nil
+			}
+			return err
+		})
+	})
+	if err == nil && f.Number != "" && len(all) == 0 {
+		err = fmt.Errorf("statement %q %w", f.Number, report.ErrNotFound)
+	}
+	return all, lastClosed, err
+}
+
+func (s session) refuseSharedIDs() error {
+	return refusePairs(s.clusters, ReasonAmbiguousCluster,
+		"its account IDs and statement numbers would collide with those of %s; read them separately with --fleet=ID@SERVER",
+		func(a, b Cluster) bool { return a.ID == b.ID })
+}
+
 // Export writes one FOCUS file with the rows of each cluster in turn, and returns their
 // number. After an error, the output is incomplete.
 func (s Selection) Export(ctx context.Context, q export.Request, w io.Writer) (rows int, err error) {
+	q.Account = s.Account
 	file, err := export.NewFile(q, w)
 	if err != nil {
 		return 0, err
 	}
 	err = s.read(ctx, func(session session) error {
-		err := refusePairs(session.clusters, ReasonAmbiguousCluster,
-			"its account IDs and statement numbers would collide with those of %s; export them separately with --fleet=ID@SERVER",
-			func(a, b Cluster) bool { return a.ID == b.ID })
-		if err != nil {
+		if err := session.refuseSharedIDs(); err != nil {
 			return err
 		}
 		return session.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error { return file.Append(ctx, snapshot) })

@@ -35,14 +35,32 @@ func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
 // returns ErrNotFound if there is none.
 func (s *Snapshot) Account(ctx context.Context, name string) (contract.Account, error) {
 	all, err := s.Accounts(ctx)
-	all = slices.DeleteFunc(all, func(a contract.Account) bool { return a.Name != name })
+	all = slices.DeleteFunc(all, func(a contract.Account) bool {
+		return a.Name != name || s.Scope.AccountUID != "" && (a.UID != s.Scope.AccountUID || !a.DeletedAt.IsZero())
+	})
 	if i := slices.IndexFunc(all, func(a contract.Account) bool { return a.DeletedAt.IsZero() }); i >= 0 {
 		return all[i], nil
 	}
 	if len(all) == 0 {
-		return contract.Account{}, cmp.Or(err, fmt.Errorf("BillingAccount %q %w", name, ErrNotFound))
+		return contract.Account{}, cmp.Or(err, AccountNotFound(name))
 	}
 	return all[len(all)-1], nil
+}
+
+// AccountNotFound returns the ErrNotFound for a BillingAccount.
+func AccountNotFound(name string) error { return fmt.Errorf("BillingAccount %q %w", name, ErrNotFound) }
+
+// WithoutAccounts returns a Snapshot that is limited to all recorded namespaces, and therefore
+// has no statement or line of an account. It returns s if the cluster has never had an account.
+// The Snapshot must be that of the whole cluster.
+func (s *Snapshot) WithoutAccounts(ctx context.Context) (*Snapshot, error) {
+	used, err := postgres.One[bool](ctx, s.Tx, s.Query("the accounts", "SELECT EXISTS (SELECT FROM billing_accounts WHERE cluster_id = @cluster_id)", nil))
+	if err != nil || !used {
+		return s, err
+	}
+	limited := *s
+	limited.Scope.Namespaces, err = postgres.All[string](ctx, s.Tx, s.Query("the namespaces", "SELECT DISTINCT namespace FROM subscriptions WHERE cluster_id = @cluster_id", nil))
+	return &limited, err
 }
 
 // A party is a Subscription as contracts see it.

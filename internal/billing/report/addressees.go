@@ -22,6 +22,12 @@ func (r *entryReader) selectAccount(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	return r.selectMembers(ctx, account.UID)
+}
+
+// selectMembers limits the reader to the Subscriptions that may have amounts of an account, in
+// the query's period or in more months.
+func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more ...bill.Period) error {
 	open, err := r.monthsToEstimate(ctx, r.contracts.closes)
 	if err != nil {
 		return err
@@ -34,9 +40,25 @@ func (r *entryReader) selectAccount(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.accountUID = account.UID
-	r.uids, err = r.contracts.Members(ctx, account.UID, slices.Concat(open, changed, charged)...)
+	r.accountUID, r.withAccounts = accountUID, true
+	r.uids, err = r.contracts.Members(ctx, accountUID, slices.Concat(open, changed, charged, more)...)
 	return err
+}
+
+// ownTree removes the Subscriptions of others from the tree of an account's bill. Its ancestors
+// and its former members can be another customer's. listed are the uids that have amounts.
+func (r *entryReader) ownTree(ctx context.Context, tree []bill.Subscription, listed ...ownSums) ([]bill.Subscription, error) {
+	if r.accountUID == "" {
+		return tree, nil
+	}
+	members, err := r.contracts.Members(ctx, r.accountUID, bill.MonthOf(r.query.Period.To.Add(-1)))
+	own := setOf(members)
+	for _, sums := range listed {
+		for uid := range sums {
+			own[uid] = true
+		}
+	}
+	return bill.Arrange(slices.DeleteFunc(tree, func(s bill.Subscription) bool { return !own[s.UID] })), err
 }
 
 // needsAddressees reports whether the account of every entry is needed.

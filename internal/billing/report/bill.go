@@ -15,6 +15,7 @@ import (
 // A Summary holds the totals of a bill.
 type Summary struct {
 	Cluster     string    `json:"cluster"`
+	Account     string    `json:"account,omitempty"` // The selected BillingAccount.
 	From        time.Time `json:"from"`
 	To          time.Time `json:"to"`
 	Total       bill.Sums `json:"total"`
@@ -122,11 +123,18 @@ func (o ownSums) clone() ownSums {
 // Bill returns the selected entries as a tree. Its errors are those of Entries.
 func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	actual, expected, accounts := ownSums{}, ownSums{}, accountItems{}
-	summary, chargeables, err := s.summarize(ctx, q, accounts.divert(actual.add, false), accounts.divert(expected.add, true))
+	r, err := s.selectEntries(ctx, q)
+	if err != nil {
+		return Bill{}, err
+	}
+	summary, chargeables, err := r.summarize(ctx, accounts.divert(actual.add, false), accounts.divert(expected.add, true))
 	if err != nil {
 		return Bill{}, err
 	}
 	tree, err := s.Subtree(ctx, q.Subscription)
+	if err == nil {
+		tree, err = r.ownTree(ctx, tree, actual, expected)
+	}
 	if err != nil {
 		return Bill{}, err
 	}
@@ -150,14 +158,13 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 
 // GroupedBill returns the selected entries grouped by q.By.
 func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error) {
+	r, err := s.selectEntries(ctx, q)
+	if err != nil {
+		return GroupedBill{}, err
+	}
 	groups := bill.NewGrouping(q.By)
-	summary, _, err := s.summarize(ctx, q, groups.Add, groups.AddForecast)
+	summary, _, err := r.summarize(ctx, groups.Add, groups.AddForecast)
 	return GroupedBill{Summary: summary, Items: groups}, err
-}
-
-// Diff compares two periods by keys.
-func (s *Snapshot) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
-	return Compare(before, after, func(p bill.Period) (GroupedBill, error) { return s.GroupedBill(ctx, Query{Period: p, By: by}) })
 }
 
 // Compare returns the difference between the bills that read returns for two periods. A
@@ -182,10 +189,11 @@ func Compare(before, after bill.Period, read func(bill.Period) (GroupedBill, err
 	return bill.NewDiff(sides[0], sides[1])
 }
 
-// summarize passes the selected entries to add. With q.Forecast, it also passes the final
+// summarize passes the selected entries to add. With a forecast, it also passes the final
 // and the projected entries to addForecast, and returns the Subscriptions projected.
-func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func(bill.Entry) error) (Summary, []chargeable, error) {
-	summary := Summary{Cluster: s.ClusterID, From: q.Period.From, To: q.Period.To}
+func (r *entryReader) summarize(ctx context.Context, add, addForecast func(bill.Entry) error) (Summary, []chargeable, error) {
+	q := r.query
+	summary := Summary{Cluster: r.snapshot.ClusterID, Account: q.Account, From: q.Period.From, To: q.Period.To}
 	expect := func(bill.Entry) error { return nil }
 	if q.Forecast {
 		summary.Forecast = &bill.Sums{}
@@ -193,11 +201,7 @@ func (s *Snapshot) summarize(ctx context.Context, q Query, add, addForecast func
 			return errors.Join(summary.Forecast.Add(e.Currency, e.Amount), addForecast(e))
 		}
 	}
-	r, err := s.selectEntries(ctx, q)
-	if err != nil {
-		return Summary{}, nil, err
-	}
-	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
+	err := r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
 		return errors.Join(summary.Add(e, provisional), add(e), expecting(expect)(e, provisional))
 	})
 	if err != nil || !q.Forecast {

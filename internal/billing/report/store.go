@@ -36,6 +36,14 @@ type Scope struct {
 	// NamespaceUIDs, if set, are the current uids of Namespaces. They exclude earlier
 	// namespaces of the same names, unless a restore shows that they had the same owner.
 	NamespaceUIDs []string
+
+	// AccountUID, if set, is the only BillingAccount that [Snapshot.Account] finds, and only
+	// until it is deleted.
+	AccountUID string
+
+	// NoAccounts means that the caller may read all namespaces, but not the BillingAccounts.
+	// See [Snapshot.WithoutAccounts].
+	NoAccounts bool
 }
 
 // All reports whether the scope is the whole cluster.

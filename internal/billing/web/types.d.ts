@@ -20,10 +20,21 @@ interface Summary {
   forecast?: Sums;
   estimated?: Sums;
   idlePending?: boolean;
+  contractsPending?: boolean;
 }
 
 interface Bill extends Summary {
   items: BillItem[];
+  accounts?: AccountItem[];
+}
+
+/** One step of a BillingAccount's contract. The items do not include it. */
+interface AccountItem {
+  account: string;
+  kind: string;
+  termId?: string;
+  total: Sums;
+  forecast?: Sums;
 }
 
 interface BillItem {
@@ -84,6 +95,8 @@ interface Statement {
   issuer: string;
   namespace: string;
   namespaceUid: string | null;
+  account?: string;
+  billTo?: { name?: string; address?: string[]; reference?: string; costCenter?: string; email?: string[] };
   currency: string;
   exactMicros: string;
   total: string;
@@ -99,6 +112,8 @@ interface StatementLine {
   meter: string | null;
   class?: string;
   adjustmentId: string | null;
+  termId?: string;
+  namespace?: string;
   offering: string;
   exactMicros: string;
   amount: string;
@@ -117,6 +132,57 @@ interface Explanation {
   unmatchedSources: string[];
   charges: Charge[];
   idleShares: IdleShare[];
+  terms?: MonthlyTerms[];
+  termsEstimated?: boolean;
+}
+
+interface MonthlyTerms {
+  meter: string;
+  class?: string;
+  currency: string;
+  offering: string;
+  pool: Pool | null;
+  own?: Share;
+}
+
+interface Share {
+  chargedMicros: string;
+  differenceMicros: string;
+}
+
+interface Pool extends Share {
+  subscriptions: number;
+  subscription?: string;
+  quantity: string;
+  roundUpTo: string;
+  rounded: string;
+  included: string;
+  billable: string;
+  weighted: string;
+}
+
+interface AccountExplanation {
+  account: string;
+  estimated: boolean;
+  terms: MonthlyTerms[];
+  steps: Step[];
+  total: Sums;
+  billed: Sums;
+}
+
+interface Step {
+  kind: string;
+  meter?: string;
+  class?: string;
+  termId?: string;
+  currency: string;
+  amountMicros: string;
+  subtotalMicros: string;
+  percent?: string;
+  baseMicros?: string;
+  minimumMicros?: string;
+  availableMicros?: string;
+  leftMicros?: string;
 }
 
 interface IdleShare {

@@ -36,6 +36,7 @@ var headers = map[string]string{
 type Options struct {
 	Reports    http.Handler     // Serves the billing API under /apis/, with the user's access.
 	Namespaces []string         // The scope of Reports, or nil for the whole cluster.
+	Account    string           // The BillingAccount that the page is limited to, if any.
 	Now        func() time.Time // Selects the current month.
 }
 
@@ -57,7 +58,11 @@ func NewHandler(o Options) *Handler {
 	handle("/apis/", o.Reports)
 	handle("/context", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(map[string]any{"now": o.Now().UTC(), "namespaces": o.Namespaces}) //nolint:errchkjson // It fails only if the browser is gone.
+		body := map[string]any{"now": o.Now().UTC(), "namespaces": o.Namespaces}
+		if o.Account != "" {
+			body["account"] = o.Account
+		}
+		_ = json.NewEncoder(w).Encode(body) //nolint:errchkjson // It fails only if the browser is gone.
 	}))
 	return &Handler{token: token, routes: mux}
 }

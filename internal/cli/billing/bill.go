@@ -1,10 +1,12 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -27,6 +29,7 @@ func newBillCommand(o *options) *cobra.Command {
 		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
 		Example: `  kubectl finops bill -n acme
   kubectl finops bill -n acme --forecast
+  kubectl finops bill --account acme
   kubectl finops bill -A --period last-month --by tenant
   kubectl finops bill --database --from 2027-01 --to 2027-04 --by label:cost-center,meter -o csv`,
 		Args: cobra.NoArgs,
@@ -47,6 +50,7 @@ func newBillCommand(o *options) *cobra.Command {
 	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
 	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
 	flags.BoolVar(&f.forecast, "forecast", false, "Add the forecast for the whole current month, and the budgets")
+	o.addAccountFlag(cmd)
 	o.addFleetFlag(cmd)
 	return cmd
 }
@@ -128,26 +132,52 @@ func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bil
 // billResult formats a bill as a tree. OWN is a Subscription's own amount, and SUBTREE
 // includes its descendants.
 func billResult(b report.Bill) result {
+	type head struct {
+		report.Summary
+
+		Accounts []report.AccountItem `json:"accounts,omitempty"`
+	}
+	rows := treeRows(b)
 	return result{
-		value: listDocument[bill.Item]{head: b.Summary, items: slices.Values(b.Items)},
+		value: listDocument[bill.Item]{head: head{b.Summary, b.Accounts}, items: slices.Values(b.Items)},
 		table: withSummary(b.Summary, func(w io.Writer) {
 			t := newTable("SUBSCRIPTION", "OFFERING", "STATE", "OWN", "SUBTREE")
-			prefixes := plugin.Branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
-			for i, item := range b.Items {
-				t.row(prefixes[i]+item.Namespace+"/"+item.Name, item.Offering, item.State, item.Own, item.Subtree)
+			prefixes := plugin.Branches(len(rows), func(i int) int { return rows[i].Depth })
+			for i, item := range rows {
+				t.row(prefixes[i]+rowName(item), cmp.Or(item.Offering, "-"), cmp.Or(item.State, "-"), item.Own, item.Subtree)
 			}
 			t.row(append(totalLabel(4), b.Total)...)
 			t.write(w)
 		}),
 		csv: func(w *csvWriter) {
 			w.row("uid", "namespace", "name", "offering", "parentUid", "depth", "state", "currency", "own", "subtree")
-			for _, i := range b.Items {
+			for _, i := range rows {
 				for _, currency := range bill.Currencies(i.Own, i.Subtree) {
 					w.row(i.UID, i.Namespace, i.Name, i.Offering, i.ParentUID, i.Depth, i.State, currency, i.Own[currency], i.Subtree[currency])
 				}
 			}
 		},
 	}
+}
+
+// treeRows returns the items of a bill, followed by the lines of its accounts as roots without
+// a uid, so that the rows add up to the total.
+func treeRows(b report.Bill) []bill.Item {
+	rows := slices.Clone(b.Items)
+	for _, a := range b.Accounts {
+		rows = append(rows, bill.Item{
+			Subscription: bill.Subscription{Namespace: bill.AccountLabel(a.Account), Name: strings.TrimSpace(string(a.Kind) + " " + a.TermID)},
+			Own:          a.Total, Subtree: a.Total, Outlook: &bill.Outlook{Forecast: a.Forecast, SubtreeForecast: a.Forecast},
+		})
+	}
+	return rows
+}
+
+func rowName(row bill.Item) string {
+	if row.UID == "" {
+		return row.Namespace + " " + row.Name
+	}
+	return row.Namespace + "/" + row.Name
 }
 
 // groupedResult formats a bill with one row per combination of the --by keys.
@@ -177,7 +207,11 @@ func groupedResult(b api.Groups, keys []bill.Key) result {
 // withSummary adds a bill's heading and notes to its table.
 func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 	return func(w io.Writer) {
-		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(s.Cluster))
+		of := s.Cluster
+		if s.Account != "" {
+			of += ", account " + s.Account
+		}
+		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(of))
 		table(w)
 		if len(s.Provisional) > 0 {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))

@@ -13,12 +13,12 @@ import (
 // forecastResult is billResult with forecasts and budgets. To stay narrow, its table has
 // no OFFERING and STATE, and lists the budgets separately.
 func forecastResult(b report.Bill) result {
-	r := billResult(b)
+	r, rows := billResult(b), treeRows(b)
 	r.table = withSummary(b.Summary, func(w io.Writer) {
 		t := newTable("SUBSCRIPTION", "OWN", "FORECAST", "SUBTREE", "SUBTREE FORECAST")
-		prefixes := plugin.Branches(len(b.Items), func(i int) int { return b.Items[i].Depth })
-		for i, item := range b.Items {
-			t.row(prefixes[i]+item.Namespace+"/"+item.Name, item.Own, item.Forecast, item.Subtree, item.SubtreeForecast)
+		prefixes := plugin.Branches(len(rows), func(i int) int { return rows[i].Depth })
+		for i, item := range rows {
+			t.row(prefixes[i]+rowName(item), item.Own, item.Forecast, item.Subtree, item.SubtreeForecast)
 		}
 		t.row(append(totalLabel(3), b.Total, *b.Forecast)...)
 		t.write(w)
@@ -26,7 +26,7 @@ func forecastResult(b report.Bill) result {
 	})
 	r.csv = func(w *csvWriter) {
 		w.row("uid", "namespace", "name", "offering", "parentUid", "depth", "state", "currency", "own", "subtree", "forecast", "subtreeForecast", "budget", "budgetState")
-		for _, i := range b.Items {
+		for _, i := range rows {
 			var budget bill.Sums
 			if i.Budget != nil {
 				budget = bill.Sums{i.Budget.Currency: i.Budget.Amount}

@@ -44,7 +44,11 @@ func (o *options) addCompletion(cmd *cobra.Command) {
 	for _, child := range cmd.Commands() {
 		o.addCompletion(child)
 		child.ValidArgsFunction = func(cmd *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
-			values, _ := o.complete(cmd.Context(), placeholder(cmd.Use, len(args)), typed)
+			use := cmd.Use
+			if o.account != "" && cmd.Name() == "explain" {
+				use = "explain PERIOD"
+			}
+			values, _ := o.complete(cmd.Context(), placeholder(use, len(args)), typed)
 			return values, cobra.ShellCompDirectiveNoFileComp
 		}
 	}
@@ -96,6 +100,8 @@ func (o *options) candidates(ctx context.Context, name string) (values []string,
 			values = append(values, string(meter))
 		}
 		values = append(values, o.chargedSources(ctx)...)
+	case "account":
+		values = o.knownAccounts(ctx)
 	case "subscription":
 		for _, s := range o.knownSubscriptions(ctx) {
 			values = append(values, s.Namespace+"/"+s.Name)

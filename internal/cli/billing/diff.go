@@ -44,6 +44,7 @@ func newDiffCommand(o *options) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&by, "by", defaultDiffKeys, byUsage)
+	o.addAccountFlag(cmd)
 	o.addFleetFlag(cmd)
 	return cmd
 }

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"context"
 	"io"
 	"slices"
 	"time"
@@ -13,41 +14,58 @@ import (
 )
 
 func newExplainCommand(o *options) *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "explain SUBSCRIPTION PERIOD [METER[/CLASS]]",
-		Short: "Show how the charges of a Subscription were computed",
-		Long: `List the charges of a Subscription. For an hour, also show how each was computed.
-A custom meter without a class selects all of its classes.
+		Short: "Show how the charges of a Subscription, or the month of an account, were computed",
+		Long: `List the charges of a Subscription. For an hour, also show how each was computed,
+and for a month, its monthly terms. A custom meter without a class selects all of its classes.
+
+With --account, the only argument is a month. Show each step from its charges to its total.
 
 Unless all namespaces are selected, the output omits PriceBook rates, margins, cluster
 totals and the names of workloads in other namespaces.`,
 		Example: `  kubectl finops explain acme/acme-platform 2027-01
+  kubectl finops explain --account acme 2027-01
   kubectl finops explain --database acme/acme-platform 2027-01-15T09 ` + string(meter.Example),
-		Args: cobra.RangeArgs(2, 3),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("account") {
+				return cobra.ExactArgs(1)(cmd, args)
+			}
+			return cobra.RangeArgs(2, 3)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args[0] = o.qualify(args[0])
-			q, err := parseExplainArgs(args, o.now())
-			if err != nil {
-				return err
+			if o.account != "" {
+				return o.explainAccount(cmd.Context(), args[0])
 			}
-			o.progress("Reading the charges")
-			reports, err := o.reports(cmd.Context(), q.Subscription)
-			if err != nil {
-				return err
-			}
-			r, err := reports.Explain(cmd.Context(), q)
-			if err != nil {
-				return err
-			}
-			o.warnOfReusedName(r.Holders)
-			if o.output == outputCSV { // The other formats include the notes.
-				for _, note := range explanationNotes(r) {
-					o.warnf("%s", note)
-				}
-			}
-			return o.print(result{value: r, table: func(w io.Writer) { writeExplanation(w, r) }, csv: func(w *csvWriter) { writeChargesCSV(w, r) }})
+			return o.explainSubscription(cmd.Context(), args)
 		},
 	}
+	o.addAccountFlag(cmd)
+	return cmd
+}
+
+func (o *options) explainSubscription(ctx context.Context, args []string) error {
+	args[0] = o.qualify(args[0])
+	q, err := parseExplainArgs(args, o.now())
+	if err != nil {
+		return err
+	}
+	o.progress("Reading the charges")
+	reports, err := o.reports(ctx, q.Subscription)
+	if err != nil {
+		return err
+	}
+	r, err := reports.Explain(ctx, q)
+	if err != nil {
+		return err
+	}
+	o.warnOfReusedName(r.Holders)
+	if o.output == outputCSV { // The other formats include the notes.
+		for _, note := range explanationNotes(r) {
+			o.warnf("%s", note)
+		}
+	}
+	return o.print(result{value: r, table: func(w io.Writer) { writeExplanation(w, r) }, csv: func(w *csvWriter) { writeChargesCSV(w, r) }})
 }
 
 func parseExplainArgs(args []string, now time.Time) (q explain.Request, err error) {

@@ -37,6 +37,7 @@ func writeExplanation(w io.Writer, r explain.Report) {
 	default:
 		writeChargesBy(w, r, "HOUR", "2006-01-02T15")
 	}
+	writeTerms(w, r.Terms, r.TermsEstimated)
 }
 
 func explanationNotes(r explain.Report) []string {

@@ -42,12 +42,6 @@ The export holds what the month's statements hold or, while it is open, what is 
 			if q.Format, err = o.exportFormat(file, q.Format, cmd.Flags().Changed("format")); err != nil {
 				return err
 			}
-			if q.Account == "" && cmd.Flags().Changed("account") { // An unset variable must not export other customers.
-				return bill.Invalidf(`invalid --account "": use the name of a BillingAccount, such as acme`)
-			}
-			if q.Account != "" && o.namespaces == nil { // The context's namespace does not apply.
-				o.allNamespaces = true
-			}
 			if err := errors.Join(q.Validate(), o.checkExportFile(file, q.Format)); err != nil {
 				return err
 			}
@@ -61,7 +55,7 @@ The export holds what the month's statements hold or, while it is open, what is 
 	flags.StringVar((*string)(&q.Granularity), "granularity", string(focus.Day), "Sum charges per `UNIT`: hour, day or month")
 	flags.StringVar((*string)(&q.Version), "focus-version", string(focus.V12), "FOCUS `VERSION`: 1.2, 1.3 or 1.4")
 	flags.BoolVar(&q.IncludeProvisional, "include-provisional", false, "Include the charges of an open month that may still change")
-	flags.StringVar(&q.Account, "account", "", "Export only what is billed to the BillingAccount `NAME`")
+	o.addAccountFlag(cmd)
 	o.addFleetFlag(cmd)
 	_ = cmd.MarkFlagRequired("period") // The flag exists.
 	return cmd

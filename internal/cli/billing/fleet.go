@@ -13,8 +13,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/fleet"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // allClusters is the value of --fleet without a list.
@@ -24,6 +26,7 @@ const allClusters = "*"
 type sumReports interface {
 	Groups(ctx context.Context, q report.Query) (api.Groups, error)
 	Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error)
+	Statements(ctx context.Context, f statements.Filter) (api.StatementList, error)
 	Export(ctx context.Context, q export.Request, w io.Writer) (int, error)
 }
 
@@ -35,6 +38,14 @@ func (f fleetReports) Groups(ctx context.Context, q report.Query) (api.Groups, e
 		return api.Groups{}, err
 	}
 	return api.Groups{Summary: b.Summary, Items: b.Items.Groups(), Name: b.Items.Name}, nil
+}
+
+func (f fleetReports) Statements(ctx context.Context, filter statements.Filter) (list api.StatementList, err error) {
+	var last bill.Period
+	if list.Statements, last, err = f.Selection.Statements(ctx, filter); !last.To.IsZero() {
+		list.LastClosed = statement.Optional(last.String())
+	}
+	return list, err
 }
 
 func (o *options) addFleetFlag(cmd *cobra.Command) {
@@ -56,7 +67,7 @@ func (o *options) sumReports(ctx context.Context, subscriptions ...string) (sumR
 		return o.reports(ctx, subscriptions...)
 	}
 	hub, err := o.hub(ctx)
-	selection := fleet.Selection{Hub: hub, Names: o.fleet, Scope: o.scope(), Warn: o.warn}
+	selection := fleet.Selection{Hub: hub, Names: o.fleet, Scope: o.scope(), Account: o.account, Warn: o.warn}
 	if slices.Contains(o.fleet, allClusters) {
 		selection.Names = nil
 	}

@@ -26,6 +26,7 @@ type options struct {
 	output        string
 	clockOffset   time.Duration
 	database      bool
+	account       string
 	fleet         []string // Nil without --fleet.
 
 	parsed  bool // Until it is set, every error is a usage error.
@@ -60,6 +61,9 @@ func (o *options) validate(cmd *cobra.Command) error {
 	}
 	slices.Sort(o.namespaces)
 	o.namespaces = slices.Compact(o.namespaces)
+	if err := o.validateAccount(cmd); err != nil {
+		return err
+	}
 	if flag := cmd.Flags().Lookup("subscription"); flag != nil && flag.Changed {
 		return flag.Value.Set(o.qualify(flag.Value.String()))
 	}

@@ -19,7 +19,7 @@ import (
 func (o *options) reports(ctx context.Context, subscriptions ...string) (api.Reports, error) {
 	if o.database {
 		store, err := o.store(ctx)
-		return api.Database{Store: store, Scope: o.scope(), Cluster: o.cluster, Now: o.now(), Warn: o.warn}, err
+		return api.Database{Store: store, Scope: o.scope(), Account: o.account, Cluster: o.cluster, Now: o.now(), Warn: o.warn}, err
 	}
 	return o.apiClient(subscriptions...)
 }
@@ -48,7 +48,7 @@ func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	remote.Warn = o.warn
+	remote.Warn, remote.Account = o.warn, o.account
 	return remote, nil
 }
 

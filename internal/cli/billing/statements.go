@@ -26,6 +26,7 @@ func newStatementsCommand(o *options) *cobra.Command {
 		Use:   "statements [NUMBER]",
 		Short: "List the statements of closed months, or show one with its lines",
 		Example: `  kubectl finops statements --period 2027-01
+  kubectl finops statements --account acme
   kubectl finops statements --database default-000001`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -44,11 +45,13 @@ func newStatementsCommand(o *options) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&period, "period", "", "Show only this `MONTH`, such as 2027-01 or last-month")
+	o.addAccountFlag(cmd)
+	o.addFleetFlag(cmd)
 	return cmd
 }
 
 func (o *options) listStatements(ctx context.Context, filter statements.Filter) error {
-	reports, err := o.reports(ctx)
+	reports, err := o.sumReports(ctx)
 	if err != nil {
 		return err
 	}
@@ -57,7 +60,11 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter) 
 		return err
 	}
 	if !filter.Month.To.IsZero() && filter.Month.String() > string(list.LastClosed) {
-		o.warnf("%s is not closed; preview its statements with close --dry-run", filter.Month)
+		where := ""
+		if o.fleet != nil {
+			where = " in every cluster"
+		}
+		o.warnf("%s is not closed%s; preview its statements with close --dry-run", filter.Month, where)
 	}
 	all := list.Statements
 	r := result{

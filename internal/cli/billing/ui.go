@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/web"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -24,6 +25,7 @@ func newUICommand(o *options) *cobra.Command {
 
 The URL contains a random token. With it, any user of this machine can read the reports that you can.`,
 		Example: `  kubectl finops ui -n acme
+  kubectl finops ui --account acme
   kubectl finops ui --database --port 8080`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -34,6 +36,7 @@ The URL contains a random token. With it, any user of this machine can read the 
 		},
 	}
 	cmd.Flags().IntVar(&port, "port", 0, "Listen on port `N` of 127.0.0.1 (default: any free port)")
+	o.addAccountFlag(cmd)
 	return cmd
 }
 
@@ -54,7 +57,7 @@ func (o *options) serveUI(ctx context.Context, port int) error {
 	if err != nil {
 		return fmt.Errorf("cannot serve the page: %w; choose another --port, or omit it", err)
 	}
-	page := web.NewHandler(web.Options{Reports: reports, Namespaces: scope.Namespaces, Now: o.now})
+	page := web.NewHandler(web.Options{Reports: reports, Namespaces: scope.Namespaces, Account: o.account, Now: o.now})
 	server := &http.Server{Handler: page, ReadHeaderTimeout: time.Minute, BaseContext: func(net.Listener) context.Context { return ctx }}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 
@@ -70,6 +73,12 @@ func (o *options) serveUI(ctx context.Context, port int) error {
 func (o *options) checkAccess(ctx context.Context) error {
 	o.progress("Connecting")
 	defer o.stopProgress()
+	if o.database && o.account != "" {
+		return o.read(ctx, func(s *report.Snapshot) error {
+			_, err := s.Account(ctx, o.account)
+			return err
+		})
+	}
 	if o.database {
 		return o.checkNamespaces(ctx)
 	}

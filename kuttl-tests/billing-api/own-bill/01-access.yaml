@@ -9,6 +9,8 @@ commands:
       done
       rejected forbidden as alice bill -A
       rejected forbidden as alice bill -n acme,globex
+      rejected forbidden as alice bill --account absent
+      rejected 'BillingAccount "absent" not found' kubectl get --raw "$api/billingaccounts/absent/bills"
       rejected "not found" as alice impact globex/globex-shop -n acme
       rejected '(BadRequest): parameter "period"' kubectl get --raw "$api/namespaces/acme/bills?period=March" --as=alice
       prints "401 Unauthorized" "$HARNESS" get --header=X-Remote-User:admin --header=X-Remote-Group:system:masters "$BILLING_API$api/bills"

@@ -289,6 +289,33 @@ test('10,000 Subscriptions need a bounded DOM', async (t) => {
   assert.deepEqual(columns(await read(page, 'tbody tr'), 0, 3), [['team-1/app-1', '0.01 EUR'], ['team-321/app-4321', '43.21 EUR']]);
 });
 
+test('an account has its own bill, contract and statement', async (t) => {
+  const plugin = new Plugin(variable('ACCOUNTS_DSN'));
+  await plugin.bytes('close --period 2027-01 --allow HoursMissing,ChargesNotFinal');
+  const page = await open(t, `${(await plugin.serve()).url}#view=groups&by=account&period=2027-01`);
+  const screenshot = (/** @type {string} */ name) => variable('SCREENSHOTS') && page.screenshot({ path: `${variable('SCREENSHOTS')}/account-${name}.png`, fullPage: true });
+  assert.deepEqual(columns(await read(page), 0, 2), [['TOTAL', '80.00 EUR'], ['acme', '30.00 EUR'], ['globex', '50.00 EUR']]);
+  await follow(page, 'tbody a:text-is("acme")');
+  assert.equal((await tiles(page)).TOTAL, '30.00 EUR');
+
+  await follow(page, '#tab-tree');
+  assert.deepEqual((await read(page)).map((row) => row.at(-1)), ['170.00', '50.00', '40.00', '-10.00', '-100.00', '-120.00', '30.00'].map((n) => `${n} EUR`));
+  assert.equal(String(await download(page, 'Download CSV')), String(await plugin.bytes('bill --account acme --period 2027-01 -o csv')));
+  await screenshot('tree');
+  await follow(page, 'tbody a:text-is("Discount contract")');
+  assert.deepEqual((await read(page))[3], ['Discount contract', '10% of 100.000000', '-10.000000 EUR', '110.000000 EUR']);
+  await screenshot('contract');
+
+  await follow(page, '#tab-statements');
+  await follow(page, 'tbody a');
+  assert.match(await page.locator('.facts').innerText(), /<b>Acme<\/b> GmbH\s*Hauptstrasse 1[^]*PO-4711/);
+  assert.deepEqual((await read(page)).map((row) => row[3]).slice(1, -1),
+    ['storage (ssd)', 'Monthly terms, CPU', 'CPU', 'Monthly terms, CPU', 'Discount contract', 'Shortfall to the minimum', 'Prepaid credit starter']);
+  await screenshot('statement');
+  await follow(page, '#scope a');
+  assert.equal((await tiles(page)).TOTAL, '80.00 EUR');
+});
+
 test('every view fits a phone, in both themes', async (t) => {
   const page = await open(t, `${tenantsUI}#view=downloads`);
   const background = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 	"k8s.io/apiserver/pkg/authorization/authorizerfactory"
 	"k8s.io/apiserver/pkg/endpoints/request"
+	"k8s.io/client-go/dynamic"
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
@@ -24,6 +25,7 @@ import (
 // admission decides whether, when and in which scope a request runs.
 type admission struct {
 	namespaces coreclient.NamespaceInterface
+	accounts   dynamic.ResourceInterface
 	authorizer authorizer.Authorizer
 	limiter    limiter
 	maxQueries int64
@@ -34,13 +36,17 @@ func newAdmission(config *rest.Config, namespaces coreclient.NamespaceInterface,
 	if err != nil {
 		return nil, err
 	}
+	objects, err := dynamic.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
 	// Neither decisions nor namespaces are cached. After a namespace is recreated, either
 	// cache would let one of its two owners read the other's bill.
 	delegate, err := authorizerfactory.DelegatingAuthorizerConfig{
 		SubjectAccessReviewClient: reviews,
 		WebhookRetryBackoff:       &wait.Backoff{Duration: 500 * time.Millisecond, Factor: 1.5, Jitter: 0.2, Steps: 3},
 	}.New()
-	return &admission{namespaces: namespaces, authorizer: delegate, maxQueries: maxQueries}, err
+	return &admission{namespaces: namespaces, accounts: objects.Resource(billingAccounts), authorizer: delegate, maxQueries: maxQueries}, err
 }
 
 // admit is a api.AdmitFunc.
@@ -57,10 +63,13 @@ func (a *admission) admit(ctx context.Context, route api.Route) (report.Scope, f
 // scope authorizes every namespace of a route. kube-apiserver has checked only the one
 // in the path.
 func (a *admission) scope(ctx context.Context, caller user.Info, route api.Route) (report.Scope, error) {
-	scope := route.Scope()
-	if route.Namespaces == nil {
-		return scope, a.authorize(ctx, caller, route.Resource, metav1.NamespaceAll)
+	if route.Account != "" {
+		return a.accountScope(ctx, caller, route.Account)
 	}
+	if route.Namespaces == nil {
+		return a.clusterScope(ctx, caller, route)
+	}
+	scope := route.Scope()
 	for _, name := range route.Namespaces {
 		if err := a.authorize(ctx, caller, route.Resource, name); err != nil {
 			return scope, err

@@ -26,13 +26,16 @@ type limit struct {
 }
 
 // limitsOf returns a request's limits. A user gets half of the server, and so does a
-// namespace, whose tenant could create many ServiceAccounts. The shared limit is last,
+// namespace or account, whose tenant could create many ServiceAccounts. The shared limit is last,
 // so that the backlog of one caller waits outside its queue.
 func limitsOf(userName string, route api.Route, total int64) []limit {
 	half := max(total/2, 1)
 	limits := []limit{{"user " + userName, half}}
 	if route.Namespaces != nil {
 		limits = append(limits, limit{"namespace " + route.Namespaces[0], half})
+	}
+	if route.Account != "" {
+		limits = append(limits, limit{"account " + route.Account, half})
 	}
 	if route.Resource == api.Impacts { // It holds all Subscriptions of the cluster in memory.
 		limits = append(limits, limit{"impacts", 1})

@@ -157,5 +157,8 @@ func TestAggregatedServer(t *testing.T) {
 		if code, body, err := get(t, c.Config, api.Prefix+"/exports?period=2027-01&granularity=hour"); err == nil {
 			t.Errorf("got a complete response %d of %d bytes, want an aborted one", code, len(body))
 		}
+		db.Exec("DELETE FROM subscriptions WHERE id = 99")
 	})
+
+	t.Run("accounts need get", func(t *testing.T) { tenants{t, c}.testAccounts(db) })
 }

@@ -110,7 +110,9 @@ func TestWhatIfPredictsChargeRun(t *testing.T) {
 			var want bill.Diff
 			var got whatif.Result
 			err = errors.Join(actual.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
-				want, err = s.Diff(t.Context(), month, month, keys)
+				want, err = report.Compare(month, month, func(p bill.Period) (report.GroupedBill, error) {
+					return s.GroupedBill(t.Context(), report.Query{Period: p, By: keys})
+				})
 				return err
 			}), charged.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
 				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: month, Prices: prices, By: keys})

@@ -106,6 +106,9 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 // source returns the parts of an entry's source that the keys select.
 func (g *Grouping) source(e Entry) meter.Name {
 	source := meter.Name(e.Meter)
+	if source == "" && e.Kind != "" && e.Version.wholeAccount() {
+		source = meter.Name("(" + e.Kind + ")")
+	}
 	switch {
 	case !slices.Contains(g.keys, ByClass):
 		return source.Meter()
@@ -128,7 +131,11 @@ func (g *Grouping) cohort(v *Version) int32 {
 		cohort = int32(len(g.cohorts)) //nolint:gosec // Memory runs out first.
 		g.cohorts, g.cohortByValues[values.String()] = append(g.cohorts, v), cohort
 	}
-	g.cohortOf[v], g.names[v.UID] = cohort, v.Namespace+"/"+v.Name
+	if g.cohortOf[v] = cohort; v.wholeAccount() {
+		g.names[AccountLabel(v.Account)] = AccountLabel(v.Account)
+	} else {
+		g.names[v.UID] = v.Namespace + "/" + v.Name
+	}
 	return cohort
 }
 
@@ -183,7 +190,7 @@ func (g *Grouping) Groups() iter.Seq[Group] {
 	}
 }
 
-// Name returns NAMESPACE/NAME for the uid of a Subscription with entries.
+// Name returns NAMESPACE/NAME for the uid of a Subscription with entries, and an [AccountLabel] as it is.
 func (g *Grouping) Name(uid string) string { return g.names[uid] }
 
 // MarshalJSON writes the list of groups.

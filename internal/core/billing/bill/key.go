@@ -94,8 +94,18 @@ type Entry struct {
 	Concerns string // The month of an adjustment or an estimate, such as 2027-01.
 }
 
+// AccountLabel stands for the Subscription, and for each of its properties, in an amount of a
+// BillingAccount as a whole. No name or label value has this form.
+func AccountLabel(account string) string { return "(account " + account + ")" }
+
+// wholeAccount reports whether the Version is that of a shortfall or a prepaid credit.
+func (v *Version) wholeAccount() bool { return v != nil && v.UID == "" && v.Account != "" }
+
 // Value returns the entry's value for a key, or "" if it has none.
 func (e Entry) Value(key Key) string {
+	if e.Version.wholeAccount() && !slices.Contains([]Key{ByCluster, ByAccount, ByMeter, ByClass, ByDay}, key) {
+		return AccountLabel(e.Version.Account)
+	}
 	switch key { //nolint:exhaustive // The label prefixes follow.
 	case BySubscription:
 		return e.Version.UID

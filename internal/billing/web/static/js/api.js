@@ -7,8 +7,11 @@ const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
 const CACHE_SIZE = 12;
 const CACHE_MILLISECONDS = 60_000;
 
-/** The billing clock, and the namespaces of -n or null for all. */
-export const context = { now: '', namespaces: /** @type {string[] | null} */ (null) };
+/** The billing clock, the namespaces of -n or null for all, and the value of --account. */
+export const context = { now: '', namespaces: /** @type {string[] | null} */ (null), account: '' };
+
+/** The BillingAccount whose reports are requested, and what to call if a response leaves accounts out. */
+export const accounts = { selected: '', onOmitted() {} };
 
 /** @type {Map<string, {expires: number, body: any}>} */
 const cache = new Map();
@@ -37,7 +40,9 @@ export function cancelReports() {
 /** @param {string} resource @param {Query} query */
 function url(resource, { namespace, ...query }) {
   let path = PREFIX;
-  if (!context.namespaces) {
+  if (accounts.selected && !namespace && !query.subscription) {
+    path += `/billingaccounts/${encodeURIComponent(accounts.selected)}`;
+  } else if (!context.namespaces) {
     query.namespace = namespace;
   } else if (namespace) {
     // On the cluster-wide path, the filter would need access to all namespaces.
@@ -57,6 +62,7 @@ async function request(address, read, signal) {
     const message = isStatus ? (await response.json()).message : await response.text();
     throw new ReportError(capitalized(message), response.status);
   }
+  if (response.headers.get('Warning')?.includes('BillingAccounts are left out')) accounts.onOmitted();
   return read(response).catch(() => {
     throw new ReportError('The report was cut off. If it exceeds the time limit of the billing API, select less or use --database.');
   });
@@ -104,6 +110,9 @@ export const getDiff = (query) => report('bills', query);
 
 /** @type {(query: Query) => Promise<Explanation>} */
 export const getExplanation = (query) => report('explanations', query);
+
+/** @type {(query: Query) => Promise<AccountExplanation>} */
+export const getAccountExplanation = (query) => report('explanations', query);
 
 /** @type {(query: Query) => Promise<StatementList>} */
 export const getStatements = (query) => report('statements', query);

@@ -1,9 +1,9 @@
 // Draws the header and the view that the URL selects.
 
-import { cancelReports, context, refresh } from './api.js';
+import { accounts, cancelReports, context, refresh } from './api.js';
 import { destroyCharts, restyleCharts } from './chart.js';
 import { fill, h, keepFocus } from './dom.js';
-import { amended, link, month, param, period } from './location.js';
+import { account, amended, link, month, param, period } from './location.js';
 import { MONTH, addMonths, isPeriod, periodName } from './periods.js';
 import { budgetsView } from './views/budgets.js';
 import { changeView } from './views/change.js';
@@ -11,6 +11,7 @@ import { downloadsView } from './views/downloads.js';
 import { explainView } from './views/explain.js';
 import { groupsView } from './views/groups.js';
 import { overviewView } from './views/overview.js';
+import { settlementView } from './views/settlement.js';
 import { statementView, statementsView } from './views/statements.js';
 import { treeView } from './views/tree.js';
 import { failure } from './widgets.js';
@@ -22,6 +23,7 @@ const VIEWS = new Map([
   ['groups', { draw: groupsView, tab: 'Breakdown' }],
   ['change', { draw: changeView, tab: 'Change' }],
   ['budgets', { draw: budgetsView, tab: 'Budgets' }],
+  ['settlement', { draw: settlementView, tab: 'Contract' }],
   ['statements', { draw: statementsView, tab: 'Statements' }],
   ['downloads', { draw: downloadsView, tab: 'Downloads' }],
   ['explain', { draw: explainView, under: 'tree' }],
@@ -36,14 +38,17 @@ const viewName = () => param('view') ?? 'overview';
 function drawHeader(selected) {
   const recent = Array.from({ length: 24 }, (_, i) => addMonths(context.now.slice(0, MONTH), -i));
   fill(months, [...new Set([month(), ...recent])].sort().reverse().map((m) => h('option', { value: m, selected: m === month() }, periodName(m))));
-  byId('scope').textContent = context.namespaces?.join(', ') ?? 'All namespaces';
+  const namespaces = context.namespaces?.join(', ') ?? 'All namespaces';
+  fill(byId('scope'), !account() ? namespaces : context.account ? `Account ${account()}`
+    : h('a', { href: link('overview', { account: undefined }), 'aria-label': `Leave the account ${account()}` }, `Account ${account()} ×`));
   fill(byId('views'), [...VIEWS].map(([name, { tab }]) =>
-    tab && h('a', { id: `tab-${name}`, href: link(name), 'aria-current': name === selected && 'page' }, tab)));
+    tab && (name !== 'settlement' || !!account()) && h('a', { id: `tab-${name}`, href: link(name), 'aria-current': name === selected && 'page' }, tab)));
 }
 
 function draw() {
   cancelReports();
   destroyCharts();
+  accounts.selected = account();
   const view = VIEWS.get(viewName());
   if (!view || !isPeriod(period())) {
     const problem = view ? `The period “${period()}” in the URL is invalid. Use one such as 2027-01.` : `The view “${viewName()}” in the URL does not exist.`;
@@ -94,6 +99,7 @@ try {
 }
 applyTheme();
 
+accounts.onOmitted = () => { byId('omitted').hidden = false; };
 months.addEventListener('change', () => showMonth(months.value));
 byId('earlier').addEventListener('click', () => showMonth(addMonths(month(), -1)));
 byId('later').addEventListener('click', () => showMonth(addMonths(month(), 1)));

@@ -1,7 +1,7 @@
 // The page's state is the URL fragment, such as #view=groups&period=2027-01&by=meter&where.tenant=acme.
 
 import { context } from './api.js';
-import { sourceOf } from './names.js';
+import { accountOf, sourceOf } from './names.js';
 import { DAY, MONTH } from './periods.js';
 
 const WHERE = 'where.';
@@ -20,6 +20,9 @@ export const period = () => param('period') ?? context.now.slice(0, MONTH);
 
 export const month = () => period().slice(0, MONTH);
 
+/** Returns the name of the selected BillingAccount, or "". */
+export const account = () => context.account || param('account') || '';
+
 /** Returns the values to which grouping keys are restricted. @returns {Keys} */
 export const filters = () =>
   Object.fromEntries(Object.entries(current()).flatMap(([k, v]) => (k.startsWith(WHERE) ? [[k.slice(WHERE.length), v ?? '']] : [])));
@@ -28,7 +31,7 @@ export const filters = () =>
 export const where = (keys) => Object.fromEntries(Object.entries(keys).map(([key, value]) => [WHERE + key, value]));
 
 /** Links to a view, by default for the selected month. @param {string} view @param {Query} [state] */
-export const link = (view, state) => encode({ view, period: month(), currency: param('currency'), ...state });
+export const link = (view, state) => encode({ view, period: month(), currency: param('currency'), account: param('account'), ...state });
 
 /** Links to this view with other parameters, on its first page. @param {Query} changes */
 export const amended = (changes) => encode({ ...current(), page: undefined, ...changes });
@@ -55,6 +58,8 @@ export function remember(changes) {
  */
 export function explanationLink({ day, ...keys }, within, scope) {
   const period = day && within.length < DAY ? day : within;
+  const whole = Object.values({ ...keys, class: '' }).map(accountOf).find(Boolean);
+  if (whole) return link('settlement', { period: period.slice(0, MONTH), account: whole });
   if (keys.subscription) return link('explain', { period, subscription: keys.subscription, meter: sourceOf(keys) || undefined });
   return link('groups', { period, by: 'subscription', ...scope, ...where(keys) });
 }

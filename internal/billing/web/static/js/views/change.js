@@ -18,7 +18,7 @@ export function changeView() {
   return {
     title: 'Change',
     subtitle: `${periodName(after)} against ${periodName(before)}`,
-    controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter', 'class']),
+    controls: keyPicker(['account', 'tenant', 'namespace', 'subscription', 'offering', 'meter', 'class']),
     body: [
       isCurrentMonth(after) && notice(`${periodName(after)} is not over. Its charges so far are compared with all of ${periodName(before)}.`),
       labelPrompt() || deferred(() => changes(before, after)),

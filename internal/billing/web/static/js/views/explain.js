@@ -13,6 +13,7 @@ import { table } from '../table.js';
 import { card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
 import { FORECAST_METHOD } from './budgets.js';
 import { computation, idleShares } from './computation.js';
+import { monthlyTerms } from './settlement.js';
 
 const MAX_NOTICES = 5;
 const MAX_COLUMNS = 7;
@@ -71,6 +72,7 @@ async function explanation(subscription, period, meter, offer) {
     isAdjusted && adjustments(report, period.slice(0, MONTH)),
     report.idleShares.length > 0 && idleShares(report.idleShares),
     charges(report, period, meter),
+    monthlyTerms(report.terms ?? [], !!report.termsEstimated),
     hasForecast && forecast(own),
   ];
 }

@@ -5,7 +5,7 @@ import { csvFile, keyFields } from '../csv.js';
 import { h } from '../dom.js';
 import { figure, shareOf } from '../figures.js';
 import { filterChips, groupName, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
-import { explanationLink, month, param, period } from '../location.js';
+import { explanationLink, link, month, param, period } from '../location.js';
 import { sum } from '../money.js';
 import { keyName } from '../names.js';
 import { periodName } from '../periods.js';
@@ -16,7 +16,7 @@ import { card, chip, deferred, download, noCharges, row } from '../widgets.js';
 export const groupsView = () => ({
   title: 'Breakdown',
   subtitle: periodName(period()),
-  controls: keyPicker(['tenant', 'namespace', 'subscription', 'offering', 'meter', 'class', 'day']),
+  controls: keyPicker(['account', 'tenant', 'namespace', 'subscription', 'offering', 'meter', 'class', 'day']),
   body: labelPrompt() || deferred(groups),
 });
 
@@ -28,6 +28,7 @@ async function groups() {
   const total = sum(items.map((g) => g.total));
   const share = shareOf(items.map((g) => g.total), total);
   const explain = (/** @type {Group} */ g) => explanationLink(g.keys, within, { subtree, namespace });
+  const open = (/** @type {Group} */ g) => (key === 'account' && g.keys.account ? link('overview', { account: g.keys.account }) : explain(g));
   const name = (/** @type {Group} */ g) => groupName(g.keys, bill.names);
   const chips = [
     ...(within === month() ? [] : [chip(periodName(within), { period: month() })]),
@@ -42,7 +43,7 @@ async function groups() {
       sort: key === 'day' ? 'Day' : '-Amount',
       tools: download('Download CSV', async () => [`bill-${within}-by-${key}.csv`, csvFile(items, keyFields(keys), { total: (g) => g.total })]),
       columns: [
-        { title: keyName(key), text: name, cell: (g) => h('a', { href: explain(g) }, name(g)), total: 'Total' },
+        { title: keyName(key), text: name, cell: (g) => h('a', { href: open(g) }, name(g)), total: 'Total' },
         { title: 'Share', kind: 'graphic wide', cell: (g) => share(g.total) },
         { title: 'Amount', kind: 'number', sums: (g) => g.total, cell: (g) => figure(g.total, explain(g)), total: figure(total) },
         bill.forecast && {

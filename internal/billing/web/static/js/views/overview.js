@@ -5,7 +5,7 @@ import { stackedChart } from '../chart.js';
 import { h } from '../dom.js';
 import { figure, provisionalNote, shareOf, tile, tiles } from '../figures.js';
 import { defaultKey } from '../grouping.js';
-import { explanationLink, link, month, param, where } from '../location.js';
+import { account, explanationLink, link, month, param, where } from '../location.js';
 import { currencies, micros, minus, parse, percent, rounded, sum } from '../money.js';
 import { count, keyName, valueName } from '../names.js';
 import { addMonths, periodName } from '../periods.js';
@@ -25,15 +25,16 @@ export function overviewView() {
     deferred(() => dailyChart(period, stack)),
     h('p', { class: 'muted' }, 'Adjustments and shares of idle cost count on the first day.'));
   const details = h('div', { class: 'columns' },
-    ranking(context.namespaces ? 'Top Subscriptions' : 'Top namespaces', defaultKey(), period),
+    ranking(defaultKey() === 'subscription' ? 'Top Subscriptions' : 'Top namespaces', defaultKey(), period),
     ranking('Top Offerings', 'offering', period));
   const summary = deferred(async () => {
     const bill = await getForecastBill({ period }).catch((error) => {
       daily.hidden = details.hidden = true; // They would repeat the error.
       throw error;
     });
-    daily.hidden = details.hidden = !bill.items.length;
-    return bill.items.length ? totals(bill, period) : card(noCharges(period));
+    const isEmpty = !bill.items.length && !bill.accounts;
+    daily.hidden = details.hidden = isEmpty;
+    return isEmpty ? card(noCharges(period)) : totals(bill, period);
   });
   return { title: 'Overview', body: [summary, daily, details] };
 }
@@ -57,10 +58,13 @@ async function totals(bill, period) {
         ],
       bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
     await closed,
-    bill.estimated && notice('The amounts include an estimate of idle shares. They are booked when the month is closed.'),
+    bill.estimated && notice(`The amounts include an estimate of ${estimates(bill)}. They are booked when the month is closed.`),
     'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. Set one with close --assume-currency.'),
   ];
 }
+
+/** @param {Bill} bill */
+const estimates = (bill) => [bill.idlePending && 'idle shares', bill.contractsPending && 'contract terms'].filter(Boolean).join(' and ');
 
 /** Says that a month is closed, and why its statements differ from its bill. @param {Bill} bill @param {string} period */
 async function closedNotice(bill, period) {
@@ -71,11 +75,12 @@ async function closedNotice(bill, period) {
   const exact = sum(list.statements.map((s) => ({ [s.currency]: s.exactMicros })));
   const rounding = minus(billed, asShown(exact));
   const moved = minus(asShown(exact), asShown(bill.total));
+  const elsewhere = context.namespaces && !account() ? ', or to an account' : '';
   const signed = (/** @type {Sums} */ sums) => figure(sums, undefined, { signed: true });
   return notice(`${periodName(period)} is closed.`,
     currencies(billed).length > 0 && [' Its ', h('a', { href: link('statements') }, 'statements'), ' total ', figure(billed), '.'],
     currencies(rounding).length > 0 && [' Each is rounded separately, which makes a difference of ', signed(rounding), '.'],
-    currencies(moved).length > 0 && [' Amounts billed in another month or currency, such as late charges, make a difference of ', signed(moved), '.']);
+    currencies(moved).length > 0 && [` Amounts billed in another month or currency${elsewhere}, such as late charges, make a difference of `, signed(moved), '.']);
 }
 
 /** Rounds like a figure, so that the differences add up on the page. @param {Sums} sums */

@@ -5,7 +5,7 @@ import { csvFile } from '../csv.js';
 import { h } from '../dom.js';
 import { figure } from '../figures.js';
 import { explanationLink, link, month, param, remember } from '../location.js';
-import { capitalized } from '../names.js';
+import { accountLabel, capitalized, termName } from '../names.js';
 import { redraw, table } from '../table.js';
 import { badge, card, deferred, download, noCharges } from '../widgets.js';
 import { budgetBadge } from './budgets.js';
@@ -21,13 +21,22 @@ export function treeView() {
     title: 'Subscriptions',
     body: card(deferred(async () => {
       const bill = await getForecastBill({ period });
-      return bill.items.length ? treeTable(bill, period) : noCharges(period);
+      return bill.items.length || bill.accounts ? treeTable(bill, period) : noCharges(period);
     })),
   };
 }
 
+/**
+ * Returns the items, followed by the lines of accounts as roots without a uid.
+ * @param {Bill} bill @param {(line: AccountItem) => string} name @returns {(BillItem & {account?: string})[]}
+ */
+const rowsOf = (bill, name) => [...bill.items, ...(bill.accounts ?? []).map((line) => ({
+  uid: '', namespace: accountLabel(line.account), name: name(line), offering: '', parentUid: null, depth: 0, state: '', account: line.account,
+  own: line.total, subtree: line.total, subtreeForecast: line.forecast,
+}))];
+
 /** Returns the name and content of "bill -o csv". @param {Bill} bill @param {string} period @returns {[string, Blob]} */
-export const billFile = (bill, period) => [`bill-${period}.csv`, csvFile(bill.items, {
+export const billFile = (bill, period) => [`bill-${period}.csv`, csvFile(rowsOf(bill, (line) => `${line.kind} ${line.termId ?? ''}`.trim()), {
   uid: (i) => i.uid, namespace: (i) => i.namespace, name: (i) => i.name, offering: (i) => i.offering,
   parentUid: (i) => i.parentUid, depth: (i) => i.depth, state: (i) => i.state,
 }, { own: (i) => i.own, subtree: (i) => i.subtree })];
@@ -44,7 +53,7 @@ function withAncestors(items, matches) {
 
 /** @param {Bill} bill @param {string} period */
 function treeTable(bill, period) {
-  const { items } = bill;
+  const items = rowsOf(bill, termName).map((item, i) => ({ ...item, uid: item.uid || `account-line-${i}` }));
   const children = Map.groupBy(items, (item) => item.parentUid);
   let expandAll = param('expand') ? param('expand') === 'all' : items.length <= SMALL;
   const toggled = new Set(param('toggled')?.split(','));
@@ -77,7 +86,7 @@ function treeTable(bill, period) {
     return element;
   }
 
-  const own = (/** @type {BillItem} */ item) => explanationLink({ subscription: item.uid }, period);
+  const own = (/** @type {BillItem & {account?: string}} */ item) => explanationLink({ subscription: item.account ? item.namespace : item.uid }, period);
   const subtree = (/** @type {BillItem} */ item) => (children.has(item.uid) ? explanationLink({}, period, { subtree: item.uid }) : own(item));
   const setAll = (/** @type {string} */ text, /** @type {boolean} */ open) =>
     h('button', { onclick: (event) => { expandAll = open; toggled.clear(); save(event.target); } }, text);
@@ -102,7 +111,7 @@ function treeTable(bill, period) {
       { title: 'Offering', kind: 'wide', text: (i) => i.offering, cell: (i) => i.offering },
       {
         title: 'State', kind: 'wide', text: (i) => i.state,
-        cell: (i) => [i.state === 'active' ? 'Active' : badge(capitalized(i.state), 'muted'), ' ', i.budget && i.budget.state !== 'WithinBudget' && budgetBadge(i.budget)],
+        cell: (i) => [i.state === 'active' ? 'Active' : i.state && badge(capitalized(i.state), 'muted'), ' ', i.budget && i.budget.state !== 'WithinBudget' && budgetBadge(i.budget)],
       },
       { title: 'Own', kind: 'number wide', sums: (i) => i.own, cell: (i) => figure(i.own, own(i)) },
       { title: 'With children', kind: 'number', sums: (i) => i.subtree, cell: (i) => figure(i.subtree, subtree(i)), total: figure(bill.total, link('groups')) },

@@ -1,0 +1,144 @@
+package explain
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// An Account shows the steps from a BillingAccount's charges of a month to its total.
+type Account struct {
+	bill.Period
+
+	Name      string         `json:"account"`
+	UID       string         `json:"accountUid"`
+	Estimated bool           `json:"estimated"` // The month is open.
+	Terms     []MonthlyTerms `json:"terms"`
+	Steps     []Step         `json:"steps"` // By currency, in the order of the settlement.
+	Total     bill.Sums      `json:"total"`
+
+	// Billed is the total of the month's bill. That has the adjustments that the month bills,
+	// and Total those that concern it.
+	Billed bill.Sums `json:"billed"`
+}
+
+// A Step is the sum of the lines of one kind and source, discount or prepaid credit.
+type Step struct {
+	Kind     statement.Kind `json:"kind"`
+	Meter    string         `json:"meter,omitempty"`
+	Class    string         `json:"class,omitempty"`
+	TermID   string         `json:"termId,omitempty"`
+	Currency string         `json:"currency"`
+	Amount   bill.Micros    `json:"amountMicros"`
+	Subtotal bill.Micros    `json:"subtotalMicros"` // Including this step.
+
+	// A discount is Percent of Base. A shortfall raises the subtotal to Minimum.
+	Percent string       `json:"percent,omitempty"`
+	Base    *bill.Micros `json:"baseMicros,omitempty"`
+	Minimum *bill.Micros `json:"minimumMicros,omitempty"`
+
+	// These are a prepaid credit's balance before and after the month.
+	Available *bill.Micros `json:"availableMicros,omitempty"`
+	Left      *bill.Micros `json:"leftMicros,omitempty"`
+}
+
+// Source returns the meter with its class.
+func (s *Step) Source() string { return string(meter.Name(s.Meter).WithClass(s.Class)) }
+
+// BuildAccount returns the errors of [report.Snapshot.SettleAccount].
+func BuildAccount(ctx context.Context, s *report.Snapshot, name string, month bill.Period) (Account, error) {
+	settled, err := s.SettleAccount(ctx, name, month)
+	if err != nil {
+		return Account{}, err
+	}
+	billed, err := s.GroupedBill(ctx, report.Query{Period: month, Account: name})
+	if err != nil {
+		return Account{}, err
+	}
+	a := Account{Period: month, Name: name, UID: settled.Account.UID, Estimated: !settled.Closed, Billed: billed.Total, Steps: []Step{}}
+	terms, err := termsOf(settled, "")
+	a.Terms = append([]MonthlyTerms{}, terms...)
+	all := steps{}
+	err = errors.Join(err, all.addLines(settled), all.addTerms(&settled.Account))
+	for _, step := range all.sorted(&settled.Account) {
+		if step.Minimum != nil && step.Amount == 0 && a.Total[step.Currency] < *step.Minimum {
+			continue // The minimum is not due for this month.
+		}
+		err = errors.Join(err, a.Total.Add(step.Currency, step.Amount))
+		step.Subtotal = a.Total[step.Currency]
+		a.Steps = append(a.Steps, *step)
+	}
+	return a, err
+}
+
+type stepKey struct {
+	kind             statement.Kind
+	source           meter.Name
+	termID, currency string
+}
+
+type steps map[stepKey]*Step
+
+func (all steps) get(key stepKey) *Step {
+	if all[key] == nil {
+		all[key] = &Step{Kind: key.kind, Meter: string(key.source.Meter()), Class: key.source.Class(), TermID: key.termID, Currency: key.currency}
+	}
+	return all[key]
+}
+
+// addLines adds up the lines, and the bases of the discounts.
+func (all steps) addLines(settled report.MonthSettlement) (err error) {
+	add := func(to *bill.Micros, l settlement.Line) {
+		sum := bill.Sums{l.Currency: *to}
+		err = errors.Join(err, sum.Add(l.Currency, bill.Micros(l.Amount)))
+		*to = sum[l.Currency]
+	}
+	for _, l := range settled.Lines {
+		key := stepKey{kind: l.Kind, termID: l.TermID, currency: l.Currency}
+		if !l.Kind.PerAccount() {
+			key.source = l.Meter
+		}
+		add(&all.get(key).Amount, l)
+		if d := settled.Account.Discount(l.Meter); d != nil && l.Kind.Step() < statement.Discount.Step() {
+			step := all.get(stepKey{kind: statement.Discount, termID: d.ID, currency: l.Currency})
+			step.Percent, step.Base = d.Percent.String(), cmp.Or(step.Base, new(bill.Micros))
+			add(step.Base, l)
+		}
+	}
+	return err
+}
+
+// addTerms describes the minimum and the prepaid credits, including those without a line.
+func (all steps) addTerms(account *contract.Account) error {
+	for _, c := range account.Credits {
+		step := all.get(stepKey{kind: statement.Prepaid, termID: c.ID, currency: c.Currency})
+		available := bill.Micros(*cmp.Or(c.Limit, &c.Available)) // Later months do not lower the limit.
+		step.Available, step.Left = &available, new(available+step.Amount)
+	}
+	if account.Minimum == nil {
+		return nil
+	}
+	least, err := account.Minimum.Micros()
+	all.get(stepKey{kind: statement.Shortfall, currency: account.Minimum.Currency}).Minimum = new(bill.Micros(least))
+	return err
+}
+
+// sorted has the prepaid credits in the order in which they are drawn.
+func (all steps) sorted(account *contract.Account) []*Step {
+	drawOrder := func(s *Step) int {
+		return slices.IndexFunc(account.Credits, func(c contract.Credit) bool { return s.Kind == statement.Prepaid && c.ID == s.TermID })
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b *Step) int {
+		return cmp.Or(cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Kind.Step(), b.Kind.Step()), cmp.Compare(drawOrder(a), drawOrder(b)),
+			cmp.Compare(a.TermID, b.TermID), cmp.Compare(a.Source(), b.Source()))
+	})
+}

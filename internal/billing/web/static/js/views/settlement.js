@@ -1,0 +1,73 @@
+// The steps from a month's charges to its total: those of an account, and monthly terms.
+
+import { getAccountExplanation } from '../api.js';
+import { h } from '../dom.js';
+import { figure } from '../figures.js';
+import { account, link, month } from '../location.js';
+import { currencies, exact, grouped, minus } from '../money.js';
+import { count, meterName, sourceOf, termName } from '../names.js';
+import { table } from '../table.js';
+import { card, cardTitle, deferred, empty, facts, noCharges, notice } from '../widgets.js';
+
+const KINDS = new Map([['charge', 'Charges'], ['rerate', 'Re-rating'], ['idle', 'Idle share']]);
+
+/** @param {string} currency @param {string | bigint} micros */
+const exactly = (currency, micros) => figure({ [currency]: String(micros) }, undefined, { unrounded: true });
+
+/** @param {string} micros */
+const decimal = (micros) => grouped(exact(BigInt(micros)));
+
+/** @returns {View} */
+export const settlementView = () => ({
+  title: 'Contract',
+  body: account() ? deferred(() => settlement(month()))
+    : card(empty('No account is selected', 'Select one in the ', h('a', { href: link('groups', { by: 'account' }) }, 'breakdown by account'), '.')),
+});
+
+/** @param {string} period */
+async function settlement(period) {
+  const report = await getAccountExplanation({ period });
+  if (!report.steps.length) return card(noCharges(period));
+  return [
+    report.estimated && notice('The month is open. The amounts are estimated as if it were closed now.'),
+    card(table({
+      rows: report.steps,
+      plain: true,
+      columns: [
+        { title: 'Step', cell: (s) => [KINDS.get(s.kind) ?? termName(s), s.meter && meterName(sourceOf(s))].filter(Boolean).join(', '), total: 'Total' },
+        { title: 'Rule', cell: rule },
+        { title: 'Amount', kind: 'number', cell: (s) => exactly(s.currency, s.amountMicros), total: figure(report.total, undefined, { unrounded: true }) },
+        { title: 'Subtotal', kind: 'number wide', cell: (s) => exactly(s.currency, s.subtotalMicros) },
+      ],
+    })),
+    currencies(minus(report.billed, report.total)).length > 0 &&
+      notice('The bill for the month is ', figure(report.billed), ', because an adjustment counts in the month that bills it.'),
+    monthlyTerms(report.terms, report.estimated),
+  ];
+}
+
+/** @param {Step} step */
+function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros }) {
+  if (baseMicros) return `${percent}% of ${decimal(baseMicros)}`;
+  if (minimumMicros) return `Minimum of ${decimal(minimumMicros)}`;
+  return availableMicros && leftMicros && `${decimal(availableMicros)} available, ${decimal(leftMicros)} left`;
+}
+
+/** @param {MonthlyTerms[]} all @param {boolean} estimated */
+export const monthlyTerms = (all, estimated) => all.map(({ pool, own, currency, offering, ...source }) => {
+  const title = `Monthly terms of ${meterName(sourceOf(source))}`;
+  if (!pool) return notice(`${title} apply to the whole BillingAccount, and are on its bill.`);
+  return card(
+    cardTitle(estimated ? `${title} (estimate)` : title),
+    h('p', { class: 'muted' }, `${offering}, for ${pool.subscription ?? count(pool.subscriptions, 'Subscription')}. The cost is the charges × the weighted quantity ÷ the quantity.`),
+    facts({
+      Quantity: grouped(pool.quantity),
+      [`Rounded up to a multiple of ${pool.roundUpTo}`]: pool.roundUpTo !== '0' && grouped(pool.rounded),
+      [`After ${grouped(pool.included)} included`]: pool.included !== '0' && grouped(pool.billable),
+      'Weighted quantity': grouped(pool.weighted),
+      Charges: exactly(currency, pool.chargedMicros),
+      Cost: exactly(currency, BigInt(pool.chargedMicros) + BigInt(pool.differenceMicros)),
+      Difference: exactly(currency, pool.differenceMicros),
+      'Own share': own && pool.subscriptions > 1 && exactly(currency, own.differenceMicros),
+    }));
+});

@@ -1,0 +1,106 @@
+package billing
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+// The amounts are derived in the comment on billingtest.DB.Contract.
+func TestAccountReports(t *testing.T) {
+	t.Setenv("KUBECONFIG", os.DevNull)
+	db := billingtest.New(t)
+	acme := db.Contract(billingtest.Account{})
+	server, padding := serveHandler(t, "", "--server", serveHandler(t, db.DSN, "--database")), regexp.MustCompile(" +")
+	// check runs a command on the database and through the API. A text with "!" must be absent.
+	check := func(code int, command string, texts ...string) {
+		t.Helper()
+		args := append(strings.Fields(command), "--server", server)
+		direct := runPlugin(t, db.DSN, args...).wantCode(t, code)
+		if !strings.Contains(command, " -A") { // The proxy would apply the context's namespace.
+			wantEqual(t, direct.stdout, runPlugin(t, "", args...).wantCode(t, code).stdout)
+		}
+		got := padding.ReplaceAllString(strings.ReplaceAll(direct.stdout+direct.stderr, "\r", ""), " ")
+		for _, text := range texts {
+			if absent, negated := strings.CutPrefix(text, "!"); strings.Contains(got, absent) == negated {
+				t.Errorf("%s: want %q in:\n%s", command, text, got)
+			}
+		}
+	}
+	const steps = `charge cpuHour 200.000000 EUR 200.000000 EUR
+charge storage/ssd 20.000000 EUR 220.000000 EUR
+terms cpuHour -100.000000 EUR 120.000000 EUR
+discount contract -10.000000 EUR 110.000000 EUR 10% of 100.000000
+shortfall 40.000000 EUR 150.000000 EUR minimum of 150.000000
+prepaid starter -120.000000 EUR 30.000000 EUR 120.000000 available, 0.000000 left
+`
+	checkJanuary := func(basis string) {
+		t.Helper()
+		const january = "bill --account acme --period 2027-01"
+		check(0, january, "account acme\n", "!globex", `acme-a/app catalogue/acme active 170.00 EUR 170.00 EUR
+acme-b/app catalogue/acme active 50.00 EUR 50.00 EUR
+(account acme) terms - - -100.00 EUR -100.00 EUR
+(account acme) discount contract - - -10.00 EUR -10.00 EUR
+(account acme) shortfall - - 40.00 EUR 40.00 EUR
+(account acme) prepaid starter - - -120.00 EUR -120.00 EUR
+TOTAL 30.00 EUR`)
+		check(0, january+" -ocsv", "\n,(account acme),shortfall,,,0,,EUR,40.000000,40.000000\n")
+		check(0, january+" -ojson", `"termId": "starter"`, `"parentUid":null`, `!"depth":1`)
+		check(0, january+" --by subscription,meter", "(account acme) (prepaid) -120.00 EUR\n(account acme) (shortfall) 40.00 EUR\n")
+		check(0, "bill -A --period 2027-01 --by namespace -ocsv", "(account acme),EUR,-80.000000\nacme-a,EUR,87.500000\nacme-b,EUR,22.500000\nglobex,EUR,50.000000\n")
+		check(0, "bill -n acme-a,acme-b --period 2027-01", "TOTAL 220.00 EUR", "!(account")
+		check(0, "diff --account acme 2026-12 2027-01 --by subscription", "(account acme) - -80.00 EUR", "!globex")
+
+		check(0, "explain --account acme 2027-01", basis, steps+"TOTAL 30.000000 EUR", "for 2 Subscriptions", "200.000000 × 10 ÷ 20", "!globex", "!The bill for")
+		check(0, "explain --account acme 2027-01 -ocsv", "discount,,,contract,EUR,-10.000000,110.000000,10,100.000000,,,\n")
+		check(0, "explain -A acme-a/app 2027-01", "quantity 20\n", "own share -75.000000 EUR for charges of 150.000000")
+		check(0, "explain -n acme-a acme-a/app 2027-01", "apply to the whole BillingAccount", "!RESULT")
+		check(0, "explain -n acme-a,acme-b acme-a/app 2027-01 -ojson", `"pool": null`, `!"own"`)
+		check(0, "explain -n globex globex/app 2027-01", "quantity 12\nrounded 15 up to a multiple of 5\nbillable 5 10 included\n",
+			"cost 50.000000 EUR 120.000000 × 5 ÷ 12\nterms -70.000000 EUR")
+	}
+	checkJanuary("estimated")
+	// February has no charges, and January has used up the credit.
+	check(0, "bill --account acme --forecast", "(account acme) shortfall 150.00 EUR 150.00 EUR", "!globex")
+
+	runPlugin(t, db.DSN, "close", "--period=2027-01", "--allow=HoursMissing,ChargesNotFinal").wantCode(t, 0)
+	acme.Terms = strings.Replace(acme.Terms, `"10"`, `"50"`, 1)
+	db.Account(acme)
+	checkJanuary("that its close stored")
+	check(0, "statements --account acme", "account acme 8 30.00 EUR", "!globex")
+	check(exitFailed, "statements --account acme default-000002", "not found")
+	check(0, "export --account acme --period 2027-01", "acme-b", "!globex/app")
+
+	runPlugin(t, db.DSN, strings.Fields("adjust --id outage --subscription acme-a/app --period 2027-01 --kind credit --amount=-5 --currency EUR --reason test")...).wantCode(t, 0)
+	check(0, "explain --account acme 2027-01", steps+"credit -5.000000 EUR 25.000000 EUR\n", "The bill for 2027-01 is 30.000000 EUR")
+
+	check(exitFailed, "bill --account absent", `BillingAccount "absent" not found`)
+	for _, command := range []string{"bill --account=", "bill --account ../x", "bill --account acme -n acme-a", "bill --account acme --subscription globex/app", "explain --account acme 2027-01-10"} {
+		check(exitUsage, command)
+	}
+	wantText(t, "acme\nglobex\n", runPlugin(t, db.DSN, "__complete", "bill", "--database", "--account", "").stdout)
+}
+
+// One of four core-hours pays a quarter of 8.00 of idle cost, and the discount applies to that too.
+func TestExplainAccountSettlesAgain(t *testing.T) {
+	db, hour := billingtest.New(t), billingtest.At("2027-01-10")
+	db.Account(billingtest.Account{Name: "acme", Terms: `"discounts": [{"id": "deal", "percent": "10"}]`})
+	s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "web", ShareIdle: true, NamespaceLabels: billingtest.Tenant("acme")})
+	db.Charge(s, billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 1e6})
+	db.Measured(hour, "cpuHour", "4")
+	db.Idle(hour, "cpuHour", 8e6, "EUR")
+	wantSteps := func(want string) {
+		t.Helper()
+		got := runPlugin(t, db.DSN, "explain", "--account=acme", "2027-01", "-ocsv").wantCode(t, 0).stdout
+		wantText(t, want, strings.ReplaceAll(got, "\r", ""))
+	}
+	const steps = "idle,cpuHour,,,EUR,2.000000,3.000000,,,,,\ndiscount,,,deal,EUR,-0.300000,2.700000,10,3.000000,,,\n"
+	wantSteps(steps)
+	runPlugin(t, db.DSN, "close", "--period=2027-01", "--allow=HoursMissing,ChargesNotFinal").wantCode(t, 0)
+	wantSteps(steps)
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-20"), Micros: 7e6})
+	wantSteps("idle,cpuHour,,,EUR,2.000000,10.000000,,,,,\ndiscount,,,deal,EUR,-1.000000,9.000000,10,10.000000,,,\n")
+}
