@@ -24,7 +24,7 @@ CREATE TRIGGER version_is_history BEFORE UPDATE ON custom_meters
     EXECUTE FUNCTION finops_refuse_change('a version is history; only deleted_at may be set');
 ALTER TABLE custom_meters ENABLE ALWAYS TRIGGER version_is_history;
 
--- The ledger of custom meters: one row per meter and hour that a run has looked at. It fixes the rates of the hour.
+-- The ledger of custom meters: one row per meter and hour that a run has requested. It fixes the rates of the hour.
 CREATE TABLE custom_meter_hours (
     hour              TIMESTAMPTZ NOT NULL,
     updated_at        TIMESTAMPTZ NOT NULL,
