@@ -23,7 +23,7 @@ func newCloseCommand(o *options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "close --period MONTH",
 		Short: "Close a month and issue its statements",
-		Long: `Issue one numbered statement per namespace and currency, and close the month and
+		Long: `Issue one numbered statement per account and currency, and close the month and
 all earlier ones. This cannot be undone: preview it with --dry-run. An incomplete
 month is refused with every reason. Closing a month again prints its statements.`,
 		Example: `  kubectl finops close --database --period last-month --dry-run
