@@ -137,6 +137,13 @@ func testNamespaceLabel(t *testing.T) {
 	expect(t, as(t, admin).Patch(t.Context(), betaNamespace(), move), allowed)
 	expect(t, c.Patch(t.Context(), betaNamespace(), mergePatch(t, "metadata: {labels: {finops.stakater.com/account: null}}")), "metadata.labels below")
 	expect(t, c.Patch(t.Context(), betaNamespace(), mergePatch(t, "metadata: {labels: {app: db}}")), allowed)
+
+	role := existing(t, object(t, "rbac.authorization.k8s.io/v1", "ClusterRole", `rules: [{apiGroups: [""], resources: [namespaces], verbs: [create]}]`))
+	bind(t, apitest.Client(t), "founder", role.GetName(), "")
+	for label, want := range map[string]string{"finops.stakater.com/account": "metadata.labels below", "stakater.com/tenant": allowed} {
+		namespace := object(t, "v1", "Namespace", "metadata: {labels: {"+label+": acme}}")
+		expect(t, as(t, "founder").Create(t.Context(), namespace, client.DryRunAll), want)
+	}
 }
 
 // The editor roles are not enough to write an account or a set.

@@ -1,7 +1,8 @@
 # Charges are attributed by the namespace label stakater.com/tenant. A wildcard
 # role in a namespace allows editing that Namespace, but must not allow moving its
 # charges to another tenant. Labels below finops.stakater.com/ are reserved too, for
-# the selectors of BillingAccounts and SubscriptionSets. Both subresources can change labels.
+# the selectors of BillingAccounts and SubscriptionSets, also in a new Namespace. Tenancy tools
+# have tenants set stakater.com/tenant there. Both subresources can change labels.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -13,15 +14,15 @@ spec:
       - apiGroups: [""]
         apiVersions: ["*"]
         resources: [namespaces, namespaces/status, namespaces/finalize]
-        operations: [UPDATE]
+        operations: [CREATE, UPDATE]
   variables:
     - name: labels
       expression: object.metadata.?labels.orValue({})
     - name: oldLabels
-      expression: oldObject.metadata.?labels.orValue({})
+      expression: 'oldObject == null ? {} : oldObject.metadata.?labels.orValue({})'
   validations:
     - expression: >-
-        object.metadata.?labels[?'stakater.com/tenant'] == oldObject.metadata.?labels[?'stakater.com/tenant'] ||
+        oldObject == null || object.metadata.?labels[?'stakater.com/tenant'] == oldObject.metadata.?labels[?'stakater.com/tenant'] ||
         ['patch', 'update'].exists(verb, authorizer.group('').resource('namespaces').check(verb).allowed())
       reason: Forbidden
       message: "metadata.labels[stakater.com/tenant] attributes charges and needs permission to edit all namespaces; ask the platform team to change it"
