@@ -67,6 +67,7 @@ func TestMonthEndGuide(t *testing.T) {
 	}
 	guide := strings.ReplaceAll(string(page), "\\\n", "")
 	db := billingtest.Released(t)
+	db.Account(billingtest.Account{Name: "acme", Tenant: "other"}) // The statements of the guide are those of namespaces.
 	enterPriceDirectory(t)
 
 	dsn, err := url.Parse(db.DSN)

@@ -60,3 +60,11 @@ func (t VersionTable) MarkDeleted(ctx context.Context, db DB, clusterID string, 
 func (t VersionTable) Latest(ctx context.Context, db DB, clusterID string) ([]ObjectVersion, error) {
 	return All[ObjectVersion](ctx, db, t.query("read", sqlFile("latest_objects"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }
+
+// KindsInUse says which optional kinds a cluster has or had.
+type KindsInUse struct{ Meters, Accounts bool }
+
+// ReadKindsInUse runs one statement, after which callers can skip the work for unused kinds.
+func ReadKindsInUse(ctx context.Context, db DB, clusterID string) (KindsInUse, error) {
+	return One[KindsInUse](ctx, db, NewQuery("find the custom meters and accounts", sqlFile("kinds_in_use"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
+}

@@ -16,9 +16,13 @@ import (
 
 // planCustomMeters determines the final hours of each custom meter. It fixes the rates of
 // declared meters, and gives up the hours that are too old to be collected. It runs one
-// statement if no Subscription uses a custom meter.
+// statement in a cluster without custom meters.
 func (l loader) planCustomMeters(ctx context.Context, p *plan, snap snapshot) error {
-	recorded, err := postgres.RecordedMeters(ctx, l.db.pool, l.db.clusterID)
+	var recorded []postgres.RecordedMeter
+	var err error
+	if p.inUse, err = postgres.ReadKindsInUse(ctx, l.db.pool, l.db.clusterID); p.inUse.Meters {
+		recorded, err = postgres.RecordedMeters(ctx, l.db.pool, l.db.clusterID)
+	}
 	if err != nil {
 		return err
 	}

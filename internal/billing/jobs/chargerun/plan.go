@@ -26,6 +26,7 @@ type plan struct {
 	uncounted   postgres.Hours          // The hours for which to sum the usage that no Subscription selects.
 	costJob     *corev1.ObjectReference // Nil for a manual run.
 
+	inUse        postgres.KindsInUse
 	measured     []meter.Name // The Prometheus meters, whether or not any Subscription uses them.
 	measuredFrom time.Time    // The first hour in which to look for series that no Subscription selects.
 }

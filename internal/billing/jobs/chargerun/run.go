@@ -136,7 +136,9 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 
 		rel := releaser{db: db, client: kube, timeout: timeout, scope: r.scope, reporter: reporter, log: log}
 		res.released, err = rel.release(ctx, closedOut)
-		err = errors.Join(err, pub.publishAccounts(ctx))
+		if p.inUse.Accounts {
+			err = errors.Join(err, pub.publishAccounts(ctx))
+		}
 	}
 
 	err = errors.Join(err, sumsErr, lastMonthErr, budgetsErr, res.report(ctx, log))
