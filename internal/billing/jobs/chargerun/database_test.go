@@ -31,6 +31,9 @@ func (s *statementFailer) TraceQueryStart(ctx context.Context, _ *pgx.Conn, data
 
 func (*statementFailer) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
 
+// firstOfBatch identifies the first statement of a batch's transaction.
+const firstOfBatch = "SELECT EXISTS (\n    SELECT\n      FROM subscription_charges"
+
 // TestFailedBatch fails the transaction for the first 24 hours. Subscriptions with hours
 // in it keep their finalizer and the next run charges them without a gap. Others are
 // unaffected. A charge is shown as "name day hour source micros"; closeOut marks a last
@@ -44,7 +47,7 @@ func TestFailedBatch(t *testing.T) {
 	s.deleteAndDeactivate("young", "2026-04-01T08:30:00Z")
 
 	broken := s.settings
-	broken.Database.Tracer = &statementFailer{text: "SELECT EXISTS", times: 1}
+	broken.Database.Tracer = &statementFailer{text: firstOfBatch, times: 1}
 	err := s.runWith(broken, "2026-04-01T10:00:00Z")
 	if err == nil || !strings.Contains(err.Error(), "old") || !strings.Contains(err.Error(), "1 of 2") {
 		t.Errorf("Run() = %v, want an error for Subscription old only", err)

@@ -32,7 +32,7 @@ func TestParkedSurvivesFailedBatch(t *testing.T) {
 		t.Fatalf("ChargesParked: want True, got %v", before)
 	}
 
-	strict.Database.Tracer = &statementFailer{text: "SELECT EXISTS", times: 1}
+	strict.Database.Tracer = &statementFailer{text: firstOfBatch, times: 1}
 	if err := s.runWith(strict, "2026-04-01T11:00:00Z"); err == nil {
 		t.Fatal("The batch did not fail")
 	}
