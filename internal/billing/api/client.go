@@ -65,11 +65,13 @@ func (c *Client) Groups(ctx context.Context, q report.Query) (Groups, error) {
 }
 
 // Diff compares two periods.
-func (c *Client) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
-	values := billValues(report.Query{Period: after, By: by})
-	values.Set("compare", before.String())
+func (c *Client) Diff(ctx context.Context, q report.Comparison) (bill.Diff, error) {
+	values := billValues(report.Query{Period: q.After, By: q.By, Accrued: q.Accrued})
+	if values.Set("compare", q.Before.Range()); q.SameDays {
+		values.Set("same-days", "true")
+	}
 	body, err := getJSON[diffBody](ctx, c, Bills, values)
-	body.By, body.Diff.Names = by, body.Names
+	body.By, body.Diff.Names = q.By, body.Names
 	return body.Diff, err
 }
 
@@ -136,6 +138,9 @@ func billValues(q report.Query) url.Values {
 	}
 	if q.FinalOnly {
 		values.Set("final-only", "true")
+	}
+	if q.Accrued {
+		values.Set("accrued", "true")
 	}
 	if q.Forecast {
 		values.Set("forecast", "true")

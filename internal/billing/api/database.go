@@ -76,10 +76,11 @@ func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
 }
 
 // Diff compares two periods.
-func (d Database) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error) {
+func (d Database) Diff(ctx context.Context, c report.Comparison) (bill.Diff, error) {
 	return readSums(ctx, d, func(s *report.Snapshot) (bill.Diff, error) {
-		return report.Compare(before, after, func(p bill.Period) (report.GroupedBill, error) {
-			return s.GroupedBill(ctx, report.Query{Period: p, By: by, Account: d.Account})
+		return c.Diff(func(q report.Query) (report.GroupedBill, error) {
+			q.Account = d.Account
+			return s.GroupedBill(ctx, q)
 		})
 	})
 }

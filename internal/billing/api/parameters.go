@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -95,13 +96,17 @@ func (p *parameters) parsePeriod(text string) (bill.Period, error) {
 	return bill.ParsePeriod(text, p.now)
 }
 
+func (p *parameters) parseRange(text string) (bill.Period, error) {
+	return bill.ParseRange(text, p.now)
+}
+
 func (p *parameters) parseMonth(text string) (bill.Period, error) {
 	return bill.ParseMonth(text, p.now)
 }
 
 // billPeriod reads period, or from and to. The default is the current month.
 func (p *parameters) billPeriod() bill.Period {
-	period := optional(p, "period", bill.MonthOf(p.now), p.parsePeriod)
+	period := optional(p, "period", bill.MonthOf(p.now), p.parseRange)
 	from, to := optional(p, "from", bill.Period{}, p.parsePeriod).From, optional(p, "to", bill.Period{}, p.parsePeriod).From
 	switch has := p.values.Has; {
 	case !has("from") && !has("to"):
@@ -116,6 +121,13 @@ func (p *parameters) billPeriod() bill.Period {
 		p.reject("to", `it is exclusive and must be after "from": January is from=2027-01&to=2027-02`)
 	}
 	return bill.Period{From: from, To: to}
+}
+
+// check rejects a parameter that conflicts with others, if those are valid.
+func (p *parameters) check(name string, err error) {
+	if err != nil && len(p.causes) == 0 {
+		p.reject(name, err.Error())
+	}
 }
 
 func oneOf[T ~string](allowed ...T) func(string) (T, error) {
@@ -149,6 +161,14 @@ func parseKeys(text string) ([]bill.Key, error) {
 		return nil, fmt.Errorf("use at most %d keys", maxKeys)
 	}
 	return bill.ParseKeys(text)
+}
+
+func parseCount(text string) (int, error) {
+	n, err := strconv.Atoi(text)
+	if err != nil {
+		return 0, fmt.Errorf("invalid value %q: use a whole number, such as 12", text)
+	}
+	return n, nil
 }
 
 func parseNumber(text string) (string, error) {

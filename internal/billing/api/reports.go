@@ -20,7 +20,7 @@ import (
 type Reports interface {
 	Bill(ctx context.Context, q report.Query) (report.Bill, error)
 	Groups(ctx context.Context, q report.Query) (Groups, error)
-	Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error)
+	Diff(ctx context.Context, c report.Comparison) (bill.Diff, error)
 	Explain(ctx context.Context, q explain.Request) (explain.Report, error)
 	ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error)
 	Statements(ctx context.Context, f statements.Filter) (StatementList, error)

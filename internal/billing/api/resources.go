@@ -44,13 +44,15 @@ func respondJSON(report func(context.Context, Database) (any, error)) responder 
 }
 
 func parseBill(p *parameters) responder {
-	q := report.Query{Period: p.billPeriod(), By: optional(p, "by", nil, parseKeys)}
-	if before := optional(p, "compare", bill.Period{}, p.parsePeriod); !before.To.IsZero() {
+	q := report.Query{Period: p.billPeriod(), By: optional(p, "by", nil, parseKeys), Accrued: p.isTrue("accrued"), Now: p.now}
+	if before := optional(p, "compare", bill.Period{}, p.parseRange); !before.To.IsZero() {
 		if q.By == nil {
 			q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
 		}
+		c := report.Comparison{Before: before, After: q.Period, By: q.By, Accrued: q.Accrued, SameDays: p.isTrue("same-days"), Now: p.now}
+		p.check("same-days", c.Check())
 		return respondJSON(func(ctx context.Context, from Database) (any, error) {
-			d, err := from.Diff(ctx, before, q.Period, q.By)
+			d, err := from.Diff(ctx, c)
 			if err != nil {
 				return nil, err
 			}
@@ -69,9 +71,13 @@ func parseBill(p *parameters) responder {
 		q.Subscription = optional(p, "subscription", "", parseSubscription)
 	}
 	q.FinalOnly, q.Forecast = p.isTrue("final-only"), p.isTrue("forecast")
-	if err := q.CheckForecast(p.now); err != nil && len(p.causes) == 0 {
-		p.reject("forecast", err.Error())
+	if n := optional(p, "months", 0, parseCount); p.values.Has("months") {
+		var err error
+		q, err = q.Trend(n)
+		p.check("months", err)
 	}
+	p.check("forecast", q.CheckForecast(p.now))
+	p.check("accrued", q.CheckAccrued())
 	if q.By == nil {
 		return respondJSON(func(ctx context.Context, from Database) (any, error) { return from.Bill(ctx, q) })
 	}

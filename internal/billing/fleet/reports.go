@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -135,25 +136,39 @@ func (s Selection) GroupedBill(ctx context.Context, q report.Query) (b report.Gr
 
 func (s session) groupedBill(ctx context.Context, q report.Query) (report.GroupedBill, error) {
 	q.Account = s.account
-	b := report.GroupedBill{Summary: report.Summary{Account: q.Account, From: q.Period.From, To: q.Period.To}, Items: bill.NewGrouping(q.By)}
+	b := report.GroupedBill{Summary: report.Summary{Account: q.Account, From: q.Period.From, To: q.Period.To, Accrued: q.Accrued}, Items: bill.NewGrouping(q.By)}
+	if slices.Contains(q.By, bill.ByMonth) { // A month that one cluster has dropped is left out for all.
+		err := s.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error {
+			months, err := snapshot.Months(ctx, q)
+			if err == nil {
+				b.Months = b.Months.Merge(months)
+			}
+			return err
+		})
+		if err != nil {
+			return b, err
+		}
+	}
 	var names []string
 	err := s.each(ctx, func(c Cluster, snapshot *report.Snapshot) error {
-		names = append(names, c.Name)
-		return snapshot.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error {
+		closed, err := snapshot.Closed(ctx, q.Period)
+		if err != nil {
+			return err
+		}
+		b.Closed, names = closed && (b.Closed || names == nil), append(names, c.Name)
+		return snapshot.Entries(ctx, q, b.Months.SkipDropped(func(e bill.Entry, provisional bill.Micros) error {
 			e.Version.Cluster = c.Name
 			return errors.Join(b.Add(e, provisional), b.Items.Add(e))
-		})
+		}))
 	})
 	b.Cluster = strings.Join(names, ",")
 	return b, err
 }
 
 // Diff compares two periods by keys.
-func (s Selection) Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (diff bill.Diff, err error) {
+func (s Selection) Diff(ctx context.Context, c report.Comparison) (diff bill.Diff, err error) {
 	err = s.read(ctx, func(session session) (err error) {
-		diff, err = report.Compare(before, after, func(p bill.Period) (report.GroupedBill, error) {
-			return session.groupedBill(ctx, report.Query{Period: p, By: by})
-		})
+		diff, err = c.Diff(func(q report.Query) (report.GroupedBill, error) { return session.groupedBill(ctx, q) })
 		return err
 	})
 	return diff, err

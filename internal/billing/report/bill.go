@@ -21,6 +21,10 @@ type Summary struct {
 	Total       bill.Sums `json:"total"`
 	Provisional bill.Sums `json:"provisional"` // The part of Total that may change.
 
+	Closed  bool   `json:"closed,omitempty"`  // All months of the period are closed.
+	Accrued bool   `json:"accrued,omitempty"` // See Query.
+	Months  Months `json:"months,omitempty"`  // Set if the bill is by month.
+
 	// Forecast is the expected total of the whole month. It is nil unless requested.
 	Forecast *bill.Sums `json:"forecast,omitempty"`
 
@@ -37,6 +41,9 @@ type Summary struct {
 
 // Add adds an entry to the totals, or returns money.ErrOverflow.
 func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
+	if month := s.Months.of(e); month != nil {
+		month.Coverage = Charged
+	}
 	var err error
 	if e.Estimated {
 		s.IdlePending, s.ContractsPending = s.IdlePending || e.Kind == "", s.ContractsPending || e.Kind != ""
@@ -131,6 +138,9 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	if err != nil {
 		return Bill{}, err
 	}
+	if summary.Closed, err = s.Closed(ctx, q.Period); err != nil {
+		return Bill{}, err
+	}
 	tree, err := s.Subtree(ctx, q.Subscription)
 	if err == nil {
 		tree, err = r.ownTree(ctx, tree, actual, expected)
@@ -164,6 +174,10 @@ func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error
 	}
 	groups := bill.NewGrouping(q.By)
 	summary, _, err := r.summarize(ctx, groups.Add, groups.AddForecast)
+	if err == nil {
+		summary.From = q.Period.From // Dropped months were not read.
+		summary.Closed, err = s.Closed(ctx, q.Period)
+	}
 	return GroupedBill{Summary: summary, Items: groups}, err
 }
 
@@ -193,7 +207,7 @@ func Compare(before, after bill.Period, read func(bill.Period) (GroupedBill, err
 // and the projected entries to addForecast, and returns the Subscriptions projected.
 func (r *entryReader) summarize(ctx context.Context, add, addForecast func(bill.Entry) error) (Summary, []chargeable, error) {
 	q := r.query
-	summary := Summary{Cluster: r.snapshot.ClusterID, Account: q.Account, From: q.Period.From, To: q.Period.To}
+	summary := Summary{Cluster: r.snapshot.ClusterID, Account: q.Account, From: r.period.From, To: r.period.To, Accrued: q.Accrued, Months: r.months}
 	expect := func(bill.Entry) error { return nil }
 	if q.Forecast {
 		summary.Forecast = &bill.Sums{}

@@ -28,6 +28,21 @@ type Query struct {
 	FinalOnly bool
 	By        []bill.Key // The keys to group by.
 	Forecast  bool       // See CheckForecast.
+
+	// Accrued counts each fee over the time that it pays for, and the amounts of a whole month
+	// over its hours, both until Now. See package accrual and CheckAccrued.
+	Accrued bool
+	Now     time.Time
+
+	ChargesOnly bool // Leaves out the adjustments and estimates.
+}
+
+// CheckAccrued returns a *bill.InputError if q asks for an accrued view that is undefined.
+func (q Query) CheckAccrued() error {
+	if q.Accrued && (q.Forecast || q.FinalOnly) {
+		return bill.Invalidf("forecast and final-only apply to amounts as they are billed: leave them out of an accrued bill")
+	}
+	return nil
 }
 
 // CheckForecast returns a *bill.InputError if q asks for a forecast that is undefined.
@@ -45,7 +60,8 @@ func (q Query) CheckForecast(now time.Time) error {
 
 // Entries calls visit with sums of the selected entries, in no order. provisional is
 // the part of the amount that may still change. visit must not use the Snapshot.
-// Entries returns the errors of Resolve and RequireRetained.
+// Entries returns the errors of Resolve and RequireRetained. By month, it leaves out the
+// months that retention has dropped instead; see [Snapshot.Months].
 func (s *Snapshot) Entries(ctx context.Context, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
 	r, err := s.selectEntries(ctx, q)
 	if err != nil {
@@ -60,6 +76,11 @@ type entryReader struct {
 	query    Query
 	uids     []string // Nil selects all.
 	versions map[int64]*bill.Version
+
+	// period is the part of the bill that is retained. query.Period equals it, except in an
+	// accrued view, where it starts with the month, whose adjustments are spread.
+	period bill.Period
+	months Months
 
 	shares map[string]map[forecast.Source]bill.Micros // By uid: the idle shares of the open month.
 
@@ -77,10 +98,20 @@ func (s *Snapshot) selectEntries(ctx context.Context, q Query) (*entryReader, er
 	if err != nil {
 		return nil, err
 	}
-	if err := s.RequireRetained(ctx, q.Period); err != nil {
+	months, err := s.Months(ctx, q)
+	if err == nil && months == nil {
+		err = s.RequireRetained(ctx, q.Period)
+	}
+	if err != nil {
 		return nil, err
 	}
-	return s.newEntryReader(ctx, q, uids)
+	q.Period = months.retained(q.Period)
+	r, err := s.newEntryReader(ctx, q, uids)
+	if err != nil {
+		return nil, err
+	}
+	r.months = months
+	return r, nil
 }
 
 func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (*entryReader, error) {
@@ -89,6 +120,9 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 		return nil, err
 	}
 	r := &entryReader{snapshot: s, query: q, uids: uids, versions: versions, withAccounts: uids == nil, inAccount: map[accountVersion]*bill.Version{}}
+	if r.period = q.Period; q.Accrued {
+		r.query.Period.From = bill.MonthOf(q.Period.From).From
+	}
 	if r.contracts, err = s.NewContracts(ctx, nil); err != nil || q.Account == "" {
 		return r, err
 	}
@@ -96,30 +130,40 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 }
 
 func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
+	if visit = r.months.SkipDropped(visit); r.query.Accrued {
+		return r.readAccrued(ctx, r.period, visit)
+	}
+	if err := r.readMonthly(ctx, visit); err != nil {
+		return err
+	}
+	if byDay := slices.Contains(r.query.By, bill.ByDay); byDay || r.months != nil || r.needsAddressees() {
+		return r.readParts(ctx, r.period, byDay, visit, func(part bill.Period, visit entryVisitor) error { return r.readCharges(ctx, part, visit) })
+	}
+	return r.readCharges(ctx, r.period, visit)
+}
+
+// readMonthly visits the amounts of whole months: the adjustments and the estimates.
+func (r *entryReader) readMonthly(ctx context.Context, visit entryVisitor) error {
+	if r.query.ChargesOnly {
+		return nil
+	}
 	uids := r.uids
 	if r.withAccounts { // The addressee decides.
 		uids = nil
 	}
-	err := r.addressed(ctx, visit, func(visit entryVisitor) error {
+	return r.addressed(ctx, visit, func(visit entryVisitor) error {
 		if err := r.read(ctx, sqlFile("adjustments"), r.query.Period, uids, visit); err != nil {
 			return err
 		}
 		return r.readEstimates(ctx, visit)
 	})
-	if err != nil {
-		return err
-	}
-	if byDay := slices.Contains(r.query.By, bill.ByDay); byDay || r.needsAddressees() {
-		return r.readParts(ctx, byDay, visit)
-	}
-	return r.readCharges(ctx, r.query.Period, visit)
 }
 
 // readParts runs one aggregation per month with charges, because accounts change by month, or
 // per day, because a single one would exceed work_mem.
-func (r *entryReader) readParts(ctx context.Context, byDay bool, visit entryVisitor) error {
+func (r *entryReader) readParts(ctx context.Context, p bill.Period, byDay bool, visit entryVisitor, read func(bill.Period, entryVisitor) error) error {
 	const day = 24 * time.Hour
-	for rest := r.query.Period; ; {
+	for rest := p; ; {
 		next, err := postgres.One[time.Time](ctx, r.snapshot.Tx, postgres.NewQuery("find the next day with charges",
 			"SELECT min(window_start) FROM subscription_charges WHERE cluster_id = $1 AND window_start >= $2 AND window_start < $3",
 			r.snapshot.ClusterID, rest.From, rest.To))
@@ -133,7 +177,7 @@ func (r *entryReader) readParts(ctx context.Context, byDay bool, visit entryVisi
 			rest.From = rest.To
 		}
 		err = r.addressed(ctx, visit, func(visit entryVisitor) error {
-			return r.readCharges(ctx, bill.Period{From: next, To: rest.From}, visit)
+			return read(bill.Period{From: next, To: rest.From}, visit)
 		})
 		if err != nil {
 			return err
@@ -168,7 +212,7 @@ func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids 
 	}
 	q := postgres.NewQuery("add up the entries of "+p.String(), sql, pgx.NamedArgs{
 		"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids, "with_accounts": r.withAccounts,
-		"final_only": r.query.FinalOnly, "by_meter": bill.BySource(r.query.By),
+		"final_only": r.query.FinalOnly, "by_meter": r.query.Accrued || bill.BySource(r.query.By),
 	})
 	return postgres.Each(ctx, r.snapshot.Tx, q, func(e *row) error {
 		if e.Version = r.versions[e.VersionID]; e.Version == nil && e.VersionID != 0 {

@@ -64,10 +64,14 @@ func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, 
 	}
 	blockers := make([]bill.Blocker, len(gaps))
 	for i, gap := range gaps {
-		blockers[i] = bill.Blocker{
-			Reason: bill.ReasonDataDropped, Subject: gap.String(),
-			Message: fmt.Sprintf("retention has dropped the %s of this period; choose a later one, or read a closed month with the statements command", content),
-		}
+		blockers[i] = droppedBlocker(gap.String(), content)
 	}
 	return bill.Refuse(blockers...)
+}
+
+func droppedBlocker(period, content string) bill.Blocker {
+	return bill.Blocker{
+		Reason: bill.ReasonDataDropped, Subject: period,
+		Message: fmt.Sprintf("retention has dropped the %s of this period; choose a later one, or read a closed month with the statements command", content),
+	}
 }

@@ -17,9 +17,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
+const accruedUsage = "Count each fee over the time that it pays for, and each adjustment over its month"
+
 type billFlags struct {
 	period, from, to, by, subscription string
-	finalOnly, forecast                bool
+	finalOnly, forecast, accrued       bool
+	months                             int
 }
 
 func newBillCommand(o *options) *cobra.Command {
@@ -29,7 +32,8 @@ func newBillCommand(o *options) *cobra.Command {
 		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
 		Example: `  kubectl finops bill -n acme
   kubectl finops bill -n acme --forecast
-  kubectl finops bill --account acme
+  kubectl finops bill --account acme --months 12
+  kubectl finops bill -n acme --period 2027-01-10..2027-01-20 --accrued --by day
   kubectl finops bill -A --period last-month --by tenant
   kubectl finops bill --database --from 2027-01 --to 2027-04 --by label:cost-center,meter -o csv`,
 		Args: cobra.NoArgs,
@@ -43,13 +47,15 @@ func newBillCommand(o *options) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.period, "period", "", "A UTC `PERIOD`: 2027-01, 2027-01-15, 2027-01-15T09 or last-month (default: the current month)")
+	flags.StringVar(&f.period, "period", "", "A UTC `PERIOD`: 2027-01, 2027-01-15, 2027-01-15T09, last-month, or FIRST..LAST with both included (default: the current month)")
 	flags.StringVar(&f.from, "from", "", "Start with this `PERIOD`")
 	flags.StringVar(&f.to, "to", "", "End before this `PERIOD`")
 	flags.StringVar(&f.by, "by", "", byUsage)
 	flags.StringVar(&f.subscription, "subscription", "", "Show only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
 	flags.BoolVar(&f.finalOnly, "final-only", false, "Leave out charges that may still change")
 	flags.BoolVar(&f.forecast, "forecast", false, "Add the forecast for the whole current month, and the budgets")
+	flags.IntVar(&f.months, "months", 0, "Show the `N` months that end with --period, by month")
+	flags.BoolVar(&f.accrued, "accrued", false, accruedUsage)
 	o.addAccountFlag(cmd)
 	o.addFleetFlag(cmd)
 	return cmd
@@ -73,8 +79,14 @@ func (o *options) showBill(ctx context.Context, q report.Query) error {
 	if err != nil {
 		return err
 	}
+	if dropped := groups.Months.Dropped(); dropped != nil {
+		o.warn("retention has dropped the charges of " + strings.Join(dropped, ", ") + ", so the bill leaves out these months; read them with the statements command")
+	}
 	if q.Forecast {
 		return o.print(groupedForecastResult(groups, q.By))
+	}
+	if slices.Equal(q.By, []bill.Key{bill.ByMonth}) {
+		return o.print(trendResult(groups))
 	}
 	return o.print(groupedResult(groups, q.By))
 }
@@ -95,7 +107,7 @@ func (o *options) showTree(ctx context.Context, q report.Query) error {
 }
 
 func (f billFlags) query(given func(flag string) bool, now time.Time) (q report.Query, err error) {
-	q = report.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast}
+	q = report.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast, Accrued: f.accrued, Now: now}
 	q.Period, err = f.parsePeriod(given, now)
 	if err == nil && given("by") {
 		q.By, err = bill.ParseKeys(f.by)
@@ -103,8 +115,11 @@ func (f billFlags) query(given func(flag string) bool, now time.Time) (q report.
 	if err == nil && given("subscription") {
 		_, err = bill.ParseReference(f.subscription)
 	}
+	if err == nil && given("months") {
+		q, err = q.Trend(f.months)
+	}
 	if err == nil {
-		err = q.CheckForecast(now)
+		err = cmp.Or(q.CheckForecast(now), q.CheckAccrued())
 	}
 	return q, err
 }
@@ -114,7 +129,7 @@ func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bil
 	case given("from") != given("to") || given("from") && given("period"):
 		return bill.Period{}, bill.Invalidf("use either --period, or both --from and --to, such as --from 2027-01 --to 2027-04")
 	case given("period"):
-		return bill.ParsePeriod(f.period, now)
+		return bill.ParseRange(f.period, now)
 	case !given("from"):
 		return bill.MonthOf(now), nil
 	}
@@ -204,6 +219,36 @@ func groupedResult(b api.Groups, keys []bill.Key) result {
 	}
 }
 
+// trendResult is groupedResult for the key month alone. Its table also has the months without amounts.
+func trendResult(b api.Groups) result {
+	r := groupedResult(b, []bill.Key{bill.ByMonth})
+	r.table = withSummary(b.Summary, func(w io.Writer) {
+		totals := map[string]bill.Sums{}
+		for g := range b.Items {
+			totals[g.Keys[bill.ByMonth]] = g.Total
+		}
+		t := newTable("MONTH", "STATE", "AMOUNT")
+		for _, m := range b.Months {
+			t.row(m.Month, monthState(m), totals[m.Month])
+		}
+		t.row(append(totalLabel(2), b.Total)...)
+		t.write(w)
+	})
+	return r
+}
+
+func monthState(m report.Month) string {
+	switch {
+	case m.Coverage == report.Dropped:
+		return "not retained"
+	case m.Coverage == report.NoCharges:
+		return "no charges"
+	case m.Closed:
+		return "closed"
+	}
+	return "open"
+}
+
 // withSummary adds a bill's heading and notes to its table.
 func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 	return func(w io.Writer) {
@@ -213,6 +258,12 @@ func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 		}
 		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(of))
 		table(w)
+		if s.Accrued {
+			fmt.Fprintln(w, "\nAmounts are accrued: a fee counts over the time that it pays for, and an adjustment over its month. The bill can differ.")
+		}
+		if s.Closed {
+			fmt.Fprintln(w, "\nThe period is closed. Its statements are rounded separately, so their total can differ.")
+		}
 		if len(s.Provisional) > 0 {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
 		}

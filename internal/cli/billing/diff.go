@@ -7,17 +7,22 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 const defaultDiffKeys = "subscription,meter"
 
 func newDiffCommand(o *options) *cobra.Command {
-	var by string
+	var (
+		by string
+		c  report.Comparison
+	)
 	cmd := &cobra.Command{
 		Use:   "diff PERIOD PERIOD", //nolint:dupword // Two arguments.
 		Short: "Compare the bills of two periods",
 		Example: `  kubectl finops diff 2027-01 2027-02
+  kubectl finops diff last-month this-month --same-days
   kubectl finops diff --database 2027-01-14 2027-01-15 --by namespace`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -25,25 +30,33 @@ func newDiffCommand(o *options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var periods [2]bill.Period
-			for i := range periods {
-				if periods[i], err = bill.ParsePeriod(args[i], o.now()); err != nil {
+			c.By, c.Now = keys, o.now()
+			for i, period := range []*bill.Period{&c.Before, &c.After} {
+				if *period, err = bill.ParseRange(args[i], c.Now); err != nil {
 					return err
 				}
+			}
+			if err := c.Check(); err != nil {
+				return err
 			}
 			o.progress("Adding up both periods")
 			reports, err := o.sumReports(cmd.Context())
 			if err != nil {
 				return err
 			}
-			diff, err := reports.Diff(cmd.Context(), periods[0], periods[1], keys)
+			diff, err := reports.Diff(cmd.Context(), c)
 			if err != nil {
 				return err
 			}
-			return o.print(diffResult(diff, periods[0].String(), periods[1].String()))
+			if diff.Periods != nil {
+				c.Before, c.After = diff.Periods.Before, diff.Periods.After
+			}
+			return o.print(diffResult(diff, c.Before.Range(), c.After.Range()))
 		},
 	}
 	cmd.Flags().StringVar(&by, "by", defaultDiffKeys, byUsage)
+	cmd.Flags().BoolVar(&c.Accrued, "accrued", false, accruedUsage)
+	cmd.Flags().BoolVar(&c.SameDays, "same-days", false, "Compare the usage and accrued fees of the days that have passed in both months")
 	o.addAccountFlag(cmd)
 	o.addFleetFlag(cmd)
 	return cmd
@@ -51,8 +64,13 @@ func newDiffCommand(o *options) *cobra.Command {
 
 // diffResult formats a Diff. before and after are the headings of the table's columns.
 func diffResult(d bill.Diff, before, after string) result {
+	type head struct {
+		bill.Change
+
+		Periods *bill.DiffPeriods `json:"periods,omitempty"`
+	}
 	return result{
-		value: listDocument[bill.DiffItem]{head: d.Change, items: slices.Values(d.Items)},
+		value: listDocument[bill.DiffItem]{head: head{d.Change, d.Periods}, items: slices.Values(d.Items)},
 		table: func(w io.Writer) {
 			t := keyTable(d.By, before, after, "CHANGE")
 			for _, item := range sortedByName(d) {

@@ -25,7 +25,7 @@ const allClusters = "*"
 // sumReports are the reports that can cover several clusters.
 type sumReports interface {
 	Groups(ctx context.Context, q report.Query) (api.Groups, error)
-	Diff(ctx context.Context, before, after bill.Period, by []bill.Key) (bill.Diff, error)
+	Diff(ctx context.Context, c report.Comparison) (bill.Diff, error)
 	Statements(ctx context.Context, f statements.Filter) (api.StatementList, error)
 	Export(ctx context.Context, q export.Request, w io.Writer) (int, error)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-const byUsage = "Group by `KEY[,KEY]`: subscription, cluster, namespace, tenant, account, offering, meter, class, day, label:NAME, namespace-label:NAME"
+const byUsage = "Group by `KEY[,KEY]`: subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, label:NAME, namespace-label:NAME"
 
 // keyTable returns a table with a column for each key, followed by the given ones.
 func keyTable(keys []bill.Key, columns ...string) *table {

@@ -46,8 +46,11 @@ func TestAPIOutputEqualsDatabaseOutput(t *testing.T) {
 	server := serveHandler(t, "", "-A", "--server", serveHandler(t, db.DSN, "--database"))
 
 	for command, code := range map[string]int{
-		"bill -A": 0,
-		"bill -n acme,acme-labs --period last-month": 0,
+		"bill -A":                       0,
+		"bill -A --months 12 --accrued": 0,
+		"diff -A last-month this-month --same-days":                       0,
+		"diff -A 2027-01-14..2027-01-15 2027-01-16..2027-01-17 --accrued": 0,
+		"bill -n acme,acme-labs --period last-month":                      0,
 		"bill -n empty":                    exitFailed,
 		"bill -n empty --by day":           exitFailed,
 		"bill -n acme,empty --by day":      0,

@@ -26,8 +26,17 @@ type Diff struct {
 
 	Items []DiffItem `json:"items"`
 
+	// Periods is set if other periods than the requested ones were compared.
+	Periods *DiffPeriods `json:"periods,omitempty"`
+
 	By    []Key             `json:"-"`
 	Names map[string]string `json:"-"` // NAMESPACE/NAME by Subscription uid.
+}
+
+// DiffPeriods are the periods of a Diff.
+type DiffPeriods struct {
+	Before Period `json:"before"`
+	After  Period `json:"after"`
 }
 
 // NewDiff compares two Groupings with the same keys, or returns money.ErrOverflow.

@@ -96,6 +96,8 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 	}
 	if slices.Contains(g.keys, ByDay) {
 		c.day = int32(e.Time.Unix() / secondsPerDay) //nolint:gosec // Years have four digits.
+	} else if slices.Contains(g.keys, ByMonth) {
+		c.day = int32(MonthOf(e.Time).From.Unix() / secondsPerDay) //nolint:gosec // As above.
 	}
 	if g.cells = append(g.cells, c); len(g.cells) > max(minMerge, 2*g.merged) {
 		g.merge()
@@ -207,12 +209,16 @@ func (g *Grouping) compare(a, b cell) int {
 		switch {
 		case key == ByDay:
 			return cmp.Compare(a.day, b.day)
+		case key == ByMonth:
+			return monthOfDay(a.day).Compare(monthOfDay(b.day))
 		case key != ByMeter && key != ByClass && a.cohort == b.cohort:
 			return 0
 		}
 		return strings.Compare(g.value(a, key), g.value(b, key))
 	})
 }
+
+func monthOfDay(day int32) time.Time { return MonthOf(time.Unix(int64(day)*secondsPerDay, 0)).From }
 
 // compareBy returns the first non-zero result of compare.
 func compareBy(keys []Key, compare func(Key) int) int {

@@ -23,11 +23,12 @@ const (
 	ByMeter          Key = "meter"
 	ByClass          Key = "class"
 	ByDay            Key = "day"
+	ByMonth          Key = "month"
 	ByLabel          Key = "label:"
 	ByNamespaceLabel Key = "namespace-label:"
 )
 
-var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|class|day|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|class|day|month|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
 
 // ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
 // unknown or repeated key.
@@ -36,7 +37,7 @@ func ParseKeys(text string) ([]Key, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		key := Key(strings.TrimSpace(name))
 		if !validKey.MatchString(string(key)) {
-			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, label:NAME or namespace-label:NAME, "+
+			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, label:NAME or namespace-label:NAME, "+
 				"such as tenant,label:cost-center", name)
 		}
 		if slices.Contains(keys, key) {
@@ -80,7 +81,7 @@ type Version struct {
 type Entry struct {
 	Version  *Version
 	Meter    string    // The source: the meter with its class, as in [meter.Name.WithClass].
-	Time     time.Time // Any instant of the entry's day. Only ByDay reads it.
+	Time     time.Time // Any instant of the entry's day. Only ByDay and ByMonth read it.
 	Currency string
 	Amount   Micros
 
@@ -103,7 +104,7 @@ func (v *Version) wholeAccount() bool { return v != nil && v.UID == "" && v.Acco
 
 // Value returns the entry's value for a key, or "" if it has none.
 func (e Entry) Value(key Key) string {
-	if e.Version.wholeAccount() && !slices.Contains([]Key{ByCluster, ByAccount, ByMeter, ByClass, ByDay}, key) {
+	if e.Version.wholeAccount() && !slices.Contains([]Key{ByCluster, ByAccount, ByMeter, ByClass, ByDay, ByMonth}, key) {
 		return AccountLabel(e.Version.Account)
 	}
 	switch key { //nolint:exhaustive // The label prefixes follow.
@@ -125,6 +126,8 @@ func (e Entry) Value(key Key) string {
 		return meter.Name(e.Meter).Class()
 	case ByDay:
 		return e.Time.UTC().Format(time.DateOnly)
+	case ByMonth:
+		return e.Time.UTC().Format(monthLayout)
 	}
 	if name, ok := strings.CutPrefix(string(key), string(ByLabel)); ok {
 		return e.Version.Labels[name]

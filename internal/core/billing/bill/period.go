@@ -9,6 +9,8 @@ const (
 	monthLayout = "2006-01"
 	hourLayout  = "2006-01-02T15"
 
+	day = 24 * time.Hour
+
 	// LastMonth names the month before the current one.
 	LastMonth = "last-month"
 	// ThisMonth names the current month.
@@ -67,6 +69,59 @@ func ParseMonth(text string, now time.Time) (Period, error) {
 	return p, nil
 }
 
+// ParseRange is ParsePeriod that also accepts FIRST..LAST, which includes both periods.
+func ParseRange(text string, now time.Time) (Period, error) {
+	first, last, isRange := strings.Cut(text, "..")
+	from, err := ParsePeriod(first, now)
+	if err != nil || !isRange {
+		return from, err
+	}
+	to, err := ParsePeriod(last, now)
+	if err == nil && !from.From.Before(to.To) {
+		err = Invalidf("invalid range %q: name the earlier period first, such as 2027-01-10..2027-01-20", text)
+	}
+	return Period{From: from.From, To: to.To}, err
+}
+
+// Range returns the form that ParseRange reads.
+func (p Period) Range() string {
+	first, _, isRange := strings.Cut(p.String(), " until ")
+	switch {
+	case !isRange:
+		return first
+	case len(first) == len(hourLayout):
+		return first + ".." + p.To.UTC().Add(-time.Hour).Format(hourLayout)
+	}
+	return first + ".." + p.To.UTC().Add(-day).Format(time.DateOnly)
+}
+
+// Split cuts p at the start of each month or, with byDay, of each day.
+func (p Period) Split(byDay bool) []Period {
+	var parts []Period
+	for p.From.Before(p.To) {
+		end := MonthOf(p.From).To
+		if byDay {
+			end = p.From.Truncate(day).Add(day)
+		}
+		if end.After(p.To) {
+			end = p.To
+		}
+		parts, p.From = append(parts, Period{From: p.From, To: end}), end
+	}
+	return parts
+}
+
+// SameDays shortens two months that have begun to the complete days that both have at now. On
+// the first day of one, it keeps the complete hours, and at least one.
+func SameDays(a, b Period, now time.Time) (Period, Period) {
+	passed := min(a.To.Sub(a.From), b.To.Sub(b.From), now.Sub(a.From), now.Sub(b.From))
+	length := passed.Truncate(day)
+	if length <= 0 {
+		length = max(passed.Truncate(time.Hour), time.Hour)
+	}
+	return Period{From: a.From, To: a.From.Add(length)}, Period{From: b.From, To: b.From.Add(length)}
+}
+
 // IsMonth reports whether p is exactly one calendar month.
 func (p Period) IsMonth() bool {
 	month := MonthOf(p.From)
@@ -75,7 +130,6 @@ func (p Period) IsMonth() bool {
 
 // String returns the form that ParsePeriod reads, or both ends of any other range.
 func (p Period) String() string {
-	const day = 24 * time.Hour
 	from, to := p.From.UTC(), p.To.UTC()
 	layout, unit := hourLayout, time.Hour
 	if from.Truncate(day).Equal(from) && to.Truncate(day).Equal(to) {

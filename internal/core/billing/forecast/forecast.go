@@ -65,7 +65,7 @@ func (s Subscription) sampleFrom(earliest time.Time) (bill.Period, bool) {
 // currency or, with byDay, also per day. Idle shares are Estimated. It can return money.ErrOverflow.
 func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, error) {
 	rest := bill.Period{From: later(later(month.From, s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.To}
-	fees, err := s.projectFee(split(rest, byDay))
+	fees, err := s.projectFee(rest.Split(byDay))
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +75,8 @@ func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, erro
 			rest.To = end
 		}
 	}
-	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), split(rest, byDay))
-	shares, err := s.extrapolate(s.Idle, month.From, split(rest, byDay))
+	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), rest.Split(byDay))
+	shares, err := s.extrapolate(s.Idle, month.From, rest.Split(byDay))
 	for i := range shares {
 		shares[i].Estimated = true
 	}
@@ -150,19 +150,6 @@ func (s Subscription) extrapolate(sums map[Source]bill.Micros, earliest time.Tim
 
 func (s Subscription) entry(source Source, span bill.Period, amount money.Micros) bill.Entry {
 	return bill.Entry{Version: s.Version, Meter: source.Meter, Time: span.From, Currency: source.Currency, Amount: bill.Micros(amount)}
-}
-
-// split returns p whole or cut at each midnight, and nothing if p is empty.
-func split(p bill.Period, byDay bool) []bill.Period {
-	var spans []bill.Period
-	for p.From.Before(p.To) {
-		end := p.To
-		if midnight := p.From.Truncate(day).Add(day); byDay && midnight.Before(end) {
-			end = midnight
-		}
-		spans, p.From = append(spans, bill.Period{From: p.From, To: end}), end
-	}
-	return spans
 }
 
 func hours(p bill.Period) int64 { return int64(p.To.Sub(p.From) / hour.Length) }

@@ -1,0 +1,210 @@
+// Package accrual moves amounts from the hour in which they are billed to the time that they
+// pay for.
+//
+// The accrued fee of a span is what was charged in it, plus the part of the fee period in
+// progress at its end, minus that at its start. Adjacent spans therefore add up exactly, and a
+// span that starts and ends on fee boundaries equals its bill.
+package accrual
+
+import (
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A Visitor receives an entry and the part of its amount that may still change.
+type Visitor = func(e bill.Entry, provisional bill.Micros) error
+
+// A View is the part of a period that has accrued.
+type View struct {
+	bill.Period // It ends with the hour in progress at the latest, and can be empty.
+
+	end   time.Time     // Of the hour in progress.
+	spans []bill.Period // The days or months of Period.
+}
+
+// NewView returns the view of a period at now, by day or else by month.
+func NewView(p bill.Period, byDay bool, now time.Time) View {
+	v := View{Period: p, end: hour.Of(now).Add(hour.Length)}
+	v.To = later(p.From, earlier(p.To, v.end))
+	v.spans = v.Split(byDay)
+	return v
+}
+
+// Spread divides an amount of a whole month, such as an adjustment, evenly among the hours of
+// the month that have begun, and visits the parts in the view.
+func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
+	month, amount := bill.MonthOf(e.Time), e.Amount
+	hours := bill.Micros(earlier(month.To, v.end).Sub(month.From) / hour.Length)
+	until := func(t time.Time) bill.Micros { // Divides first, so that it cannot overflow.
+		passed := bill.Micros(t.Sub(month.From) / hour.Length)
+		return amount/hours*passed + amount%hours*passed/hours
+	}
+	for _, span := range v.after(month.From) {
+		if !span.From.Before(month.To) {
+			break
+		}
+		if e.Time, e.Amount = span.From, until(span.To)-until(span.From); e.Amount == 0 {
+			continue
+		}
+		if err := visit(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// after returns the spans that end after t.
+func (v View) after(t time.Time) []bill.Period {
+	i, _ := slices.BinarySearchFunc(v.spans, t, func(span bill.Period, t time.Time) int {
+		if span.To.After(t) {
+			return 1
+		}
+		return -1
+	})
+	return v.spans[i:]
+}
+
+// A Version is a version of a Subscription and the time from which it is valid.
+type Version struct {
+	*bill.Version
+
+	From time.Time
+}
+
+// A Fee is the recurring fee of one Subscription.
+type Fee struct {
+	Terms    tick.Terms
+	Active   tick.ActivePeriod
+	Versions []Version // Oldest first; at least one.
+	Currency string    // Of the fee periods that are charged after the view.
+
+	// ChargedEnd is the time until which the fee is charged, and FinalEnd that until which its
+	// charges are final. A closing fee that was charged in advance puts both in the future.
+	ChargedEnd, FinalEnd time.Time
+
+	// Released means that nothing more will be charged.
+	Released bool
+
+	charges []charge
+}
+
+// A charge says under which version and currency the fee was charged in a span.
+type charge struct {
+	at       int64 // Unix seconds of any instant of the span.
+	version  *bill.Version
+	currency string
+}
+
+// Charged records the sum of the fee's charges in one span of the view. Calls must be in the
+// order of the spans.
+func (f *Fee) Charged(e bill.Entry) {
+	if e.Amount != 0 {
+		f.charges = append(f.charges, charge{e.Time.Unix(), e.Version, e.Currency})
+	}
+}
+
+// A balance is the part of a fee period that has passed and is charged later.
+type balance struct {
+	amount, provisional bill.Micros
+	version             *bill.Version
+	currency            string
+}
+
+// Accrue visits the entries that turn the fee's charges in the view into its accrued amounts.
+// It can return money.ErrOverflow.
+func (v View) Accrue(f *Fee, visit Visitor) error {
+	spans, fee := v.after(f.Active.ActivatedAt), f.Terms.Apply(f.Active)
+	if len(spans) == 0 {
+		return nil
+	}
+	opening, err := v.balance(f, fee, spans[0].From)
+	if err != nil {
+		return err
+	}
+	for _, span := range spans {
+		closing, err := v.balance(f, fee, span.To)
+		if err != nil {
+			return err
+		}
+		for _, b := range change(opening, closing) {
+			if b.amount == 0 && b.provisional == 0 {
+				continue
+			}
+			e := bill.Entry{Version: b.version, Meter: string(meter.Subscription), Time: span.From, Currency: b.currency, Amount: b.amount}
+			if err := visit(e, b.provisional); err != nil {
+				return err
+			}
+		}
+		if opening = closing; !span.To.Before(f.ChargedEnd) {
+			break
+		}
+	}
+	return nil
+}
+
+// change returns closing minus opening, in one part if both belong to the same group.
+func change(opening, closing balance) [2]balance {
+	opening.amount, opening.provisional = -opening.amount, -opening.provisional
+	if opening.version == closing.version && opening.currency == closing.currency {
+		closing.amount, closing.provisional = closing.amount+opening.amount, closing.provisional+opening.provisional
+		return [2]balance{closing}
+	}
+	return [2]balance{opening, closing}
+}
+
+func (v View) balance(f *Fee, fee tick.Fee, t time.Time) (balance, error) {
+	amount, due, err := fee.Accrued(later(f.Active.ActivatedAt, earlier(t, f.ChargedEnd)))
+	if err != nil || amount == 0 || f.Released && due.After(f.ChargedEnd) {
+		return balance{}, err
+	}
+	b := balance{amount: bill.Micros(amount)}
+	if due.After(f.FinalEnd) {
+		b.provisional = b.amount
+	}
+	b.version, b.currency = f.owner(due, v.after(due.Add(-time.Second)))
+	return b, nil
+}
+
+// owner returns the version and currency under which the fee period that ends at due is
+// charged, so that the labels of a bill and of its accrued view agree. The first of spans, if
+// there is one, has that charge.
+func (f *Fee) owner(due time.Time, spans []bill.Period) (version *bill.Version, currency string) {
+	var charges []charge
+	if len(spans) > 0 {
+		index := func(t time.Time) int {
+			i, _ := slices.BinarySearchFunc(f.charges, t.Unix(), func(c charge, at int64) int { return int(c.at - at) })
+			return i
+		}
+		charges = f.charges[index(spans[0].From):index(spans[0].To)]
+	}
+	for _, v := range f.Versions {
+		if version != nil && !v.From.Before(due) {
+			break
+		}
+		if len(charges) == 0 {
+			version, currency = v.Version, f.Currency
+		} else if i := slices.IndexFunc(charges, func(c charge) bool { return c.version == v.Version }); i >= 0 {
+			version, currency = v.Version, charges[i].currency
+		}
+	}
+	return version, currency
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
