@@ -47,6 +47,8 @@ func TestInvalidParametersAreNamed(t *testing.T) {
 		"bills?forecast=true&final-only=true":            "forecast",
 		"namespaces/a/bills?namespace=":                  "namespace",
 		"explanations?meter=CPU":                         "subscription period meter",
+		"statements?format=pdf":                          "format",
+		"statements?format=xlsx":                         "format",
 		"statements?number=%00&period=2027-01-01":        "number period",
 		"exports?format=x&granularity=x&focus-version=1": "period format granularity focus-version",
 		"impacts?subscription=a/b,c":                     "subscription",

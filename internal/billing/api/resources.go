@@ -14,7 +14,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
-	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 )
@@ -163,24 +162,6 @@ func parseAccountExplanation(p *parameters) responder {
 		}
 		described, err := meters.describe(ctx, from)
 		return accountBody{Account: a, meterDescriptions: described}, err
-	})
-}
-
-func parseStatements(p *parameters) responder {
-	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", bill.Period{}, p.parseMonth)}
-	return respondJSON(func(ctx context.Context, from Database) (any, error) {
-		list, err := from.Statements(ctx, f)
-		if err != nil {
-			return nil, err
-		}
-		meters := meterSet{}
-		for i := range list.Statements {
-			for _, line := range list.Statements[i].Lines {
-				meters.add(string(line.Meter))
-			}
-		}
-		described, err := meters.describe(ctx, from)
-		return statementsBody{StatementList: list, meterDescriptions: described}, err
 	})
 }
 

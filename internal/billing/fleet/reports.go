@@ -201,7 +201,27 @@ func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []s
 	if err == nil && f.Number != "" && len(all) == 0 {
 		err = fmt.Errorf("statement %q %w", f.Number, report.ErrNotFound)
 	}
+	if err == nil {
+		err = refuseSharedNumbers(all)
+	}
 	return all, lastClosed, err
+}
+
+// refuseSharedNumbers finds a number prefix that spells out the id of another cluster.
+func refuseSharedNumbers(all []statement.Statement) error {
+	seen := make(map[statement.Optional]bool, len(all))
+	for i := range all {
+		number := all[i].Number
+		if seen[number] {
+			return bill.Refuse(bill.Blocker{
+				Reason: ReasonAmbiguousCluster, Subject: string(number),
+				Message: "Two clusters have issued this number, because the --number-prefix of one contains the id of the other. " +
+					"Read them separately with --fleet=ID, and choose another prefix at the next close.",
+			})
+		}
+		seen[number] = true
+	}
+	return nil
 }
 
 func (s session) refuseSharedIDs() error {

@@ -18,13 +18,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// A ChargeSum adds up charge rows of one month that agree in the first five fields.
+// A ChargeSum adds up charge rows of one month that agree in the first five fields and, if it was
+// requested, in the unit price.
 type ChargeSum struct {
 	UID       string
 	VersionID int64
 	Meter     meter.Name
 	Currency  string // Empty if unknown.
 	Final     bool
+
+	UnitPrice decimal.Decimal // In micros, with the margin.
+	HasPrice  bool            // False if it was not requested, or if several PriceBooks priced each row.
 
 	Amount      money.Micros
 	Quantity    decimal.Decimal // Zero unless it was requested.
@@ -51,12 +55,23 @@ type ChargeReader struct {
 
 	// Unweighed are the sources whose quantities are not needed. Nil means all.
 	Unweighed []meter.Name
+
+	// Priced requests one sum per unit price, and all quantities.
+	Priced bool
+}
+
+func (r ChargeReader) args(args pgx.NamedArgs) pgx.NamedArgs {
+	args["priced"], args["unweighed"] = r.Priced, r.Unweighed
+	if r.Priced {
+		args["unweighed"] = []meter.Name{}
+	}
+	return args
 }
 
 // Month returns a month's final and provisional charges. Nil uids select all Subscriptions.
 func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
 	sums, err := postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sqlFile("sum_month"),
-		pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids, "unweighed": r.Unweighed}))
+		r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})))
 	if err != nil {
 		return nil, err
 	}
@@ -68,18 +83,50 @@ func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []strin
 			whole[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.From, LastHour: month.To.Add(-time.Hour)}
 		}
 	}
-	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), true)
+	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), mixedCurrencies)
 	return append(slices.DeleteFunc(sums, mixed), split...), err
 }
 
 // Hours returns the charges in one range of hours per Subscription. Per row it is much
 // slower than Month.
 func (r ChargeReader) Hours(ctx context.Context, within []postgres.Cutoff) ([]ChargeSum, error) {
-	return r.hours(ctx, within, false)
+	return r.hours(ctx, within, allRows)
 }
 
-// hours splits the charges that have several currencies. onlySplit selects only those.
-func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, onlySplit bool) ([]ChargeSum, error) {
+// SplitPrices returns final sums of a Priced reader with those that have several prices split by
+// PriceBook. The quantities of the parts are rounded separately, so they are no input for a settlement.
+func (r ChargeReader) SplitPrices(ctx context.Context, sums []ChargeSum) ([]ChargeSum, error) {
+	mixed := func(c ChargeSum) bool { return !c.HasPrice && c.Currency != "" }
+	hours := map[string]postgres.Cutoff{}
+	for _, c := range sums {
+		if !mixed(c) {
+			continue
+		}
+		h, seen := hours[c.UID]
+		if !seen || c.First.Before(h.FirstHour) {
+			h.UID, h.FirstHour = c.UID, c.First
+		}
+		if c.Last.After(h.LastHour) {
+			h.LastHour = c.Last
+		}
+		hours[c.UID] = h
+	}
+	if len(hours) == 0 {
+		return sums, nil
+	}
+	split, err := r.hours(ctx, slices.Collect(maps.Values(hours)), mixedPrices)
+	return append(slices.DeleteFunc(slices.Clone(sums), mixed), split...), err
+}
+
+// The values of @only in sum_hours.sql.
+const (
+	allRows         = ""
+	mixedCurrencies = "currencies"
+	mixedPrices     = "prices"
+)
+
+// hours splits the charges that have several currencies, and with mixedPrices those that it selects.
+func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, only string) ([]ChargeSum, error) {
 	if len(within) == 0 {
 		return nil, nil
 	}
@@ -88,7 +135,7 @@ func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, onlyS
 		uids[i], first[i], last[i] = h.UID, h.FirstHour, h.LastHour
 	}
 	return postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sqlFile("sum_hours"),
-		pgx.NamedArgs{"uids": uids, "first": first, "last": last, "only_split": onlySplit, "unweighed": r.Unweighed}))
+		r.args(pgx.NamedArgs{"uids": uids, "first": first, "last": last, "only": only})))
 }
 
 // Through is like Month, but ends with each Subscription's hour in last.

@@ -26,6 +26,10 @@ type CloseRequest struct {
 	Allow          []string // Reasons from Waivable.
 	DryRun         bool
 
+	// Each of these that is empty is that of the previous close, and [None] removes it.
+	IssuerDetails statement.IssuerDetails
+	NumberPrefix  string
+
 	// Duplicates is the result of audit.DuplicateLedgers, which needs connections of its own.
 	Duplicates []audit.Finding
 }
@@ -39,9 +43,7 @@ func (q CloseRequest) Validate() error {
 	if q.Grace < 0 {
 		errs = append(errs, bill.Invalidf("invalid --grace %s: use a duration that is not negative, such as 24h or 0", q.Grace))
 	}
-	if q.Issuer != "" {
-		errs = append(errs, statement.CheckText("--issuer", q.Issuer, "Platform team"))
-	}
+	errs = append(errs, q.validateIssuer())
 	if q.AssumeCurrency != "" {
 		errs = append(errs, statement.CheckCurrency("--assume-currency", q.AssumeCurrency))
 	}
@@ -93,6 +95,10 @@ func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResul
 		if len(d.blockers) > 0 {
 			return bill.Refuse(d.blockers...)
 		}
+		if err := d.addDetails(ctx, snap); err != nil {
+			return err
+		}
+		d.checkPrintable()
 		d.checkUnbilled(ctx, snap)
 		result.Statements, result.Idle, result.Warnings = d.statements, d.idle.report(), d.warnings
 		if q.DryRun {

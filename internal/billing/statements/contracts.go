@@ -27,6 +27,7 @@ const (
 
 // contracted is what a close stores about monthly terms and accounts.
 type contracted struct {
+	results []settlement.ContractResult
 	records []contract.Record
 	rows    []statement.Adjustment
 }
@@ -65,6 +66,7 @@ func (d *draft) attachContracts(ctx context.Context, snap *report.Snapshot, mont
 
 // noteContracts sets d.contracted from a settlement, and gives its new lines their adjustment id.
 func (d *draft) noteContracts(settled settlement.Result) {
+	d.contracted.results = settled.Contracts
 	for _, c := range settled.Contracts {
 		d.contracted.records = append(d.contracted.records, c.Record)
 	}
@@ -152,6 +154,9 @@ func (c closeCheck) checkContract(ctx context.Context, d directory, q report.Mon
 			c.reportf("%s of %s, %s in %s: %d micros more should be booked",
 				contractReason(l), cmp.Or(l.UID, contractAdjustment(d.contracts, l).AccountName, l.AccountUID), l.Period, l.Currency, l.Amount)
 		}
+	}
+	if err == nil && c.detailed() {
+		c.checkContractDetails(d, settled.Contracts[0])
 	}
 	return err
 }

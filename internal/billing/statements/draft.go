@@ -1,7 +1,6 @@
 package statements
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -20,6 +19,7 @@ type draft struct {
 	directory
 
 	statements         []statement.Statement
+	billed             []chargeSum
 	cutoffs            spans
 	idle               idleSharing
 	contracted         contracted
@@ -27,8 +27,7 @@ type draft struct {
 }
 
 func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q CloseRequest) (*draft, error) {
-	d := &draft{CloseRequest: q, warnings: []bill.Blocker{}}
-	d.Issuer = cmp.Or(q.Issuer, history.issuer(snap.ClusterID))
+	d := &draft{CloseRequest: q.withDefaults(history, snap.ClusterID), warnings: []bill.Blocker{}}
 	earlier, err := earlierOpenMonths(ctx, snap, history, q.Month)
 	if err != nil {
 		return nil, err
@@ -39,12 +38,13 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 	earlier = append(earlier, d.contracts.MinimumMonths(q.Month.From)...)
 	slices.SortFunc(earlier, time.Time.Compare)
 	earlier = slices.CompactFunc(earlier, time.Time.Equal)
-	charges, err := d.contracts.Charges(snap).Month(ctx, q.Month, nil)
+	reader := report.ChargeReader{Snapshot: snap, Priced: true}
+	charges, err := reader.Month(ctx, q.Month, nil)
 	if err != nil {
 		return nil, err
 	}
 	if len(earlier) == 0 { // Otherwise late charges belong to an earlier close.
-		late, err := sumLate(ctx, d.contracts.Charges(snap), q.Month)
+		late, err := sumLate(ctx, reader, q.Month)
 		if err != nil {
 			return nil, err
 		}
@@ -58,7 +58,7 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 
 // build sets the statements, cut-offs, idle shares and contract lines from the unbilled charges.
 func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []chargeSum) error {
-	charges, err := billable(ctx, d.contracts.Charges(snap), unbilled)
+	charges, err := billable(ctx, report.ChargeReader{Snapshot: snap, Priced: true}, unbilled)
 	if err != nil {
 		return err
 	}
@@ -66,6 +66,7 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 	if err != nil {
 		return err
 	}
+	d.billed = charges
 	d.cutoffs = spansOf(charges, isFinal)
 	months, err := d.monthsToSettle(ctx, snap)
 	if err != nil {
@@ -87,7 +88,7 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 	d.statements, err = statement.Build(entries)
 	for i := range d.statements {
 		s := &d.statements[i]
-		s.Period, s.Issuer = d.Month.String(), d.Issuer
+		s.Period, s.Issuer, s.IssuerDetails = d.Month.String(), d.Issuer, d.IssuerDetails
 		if account := d.contracts.Account(s.AccountUID); account != nil {
 			s.BillTo = account.BillTo
 		}
@@ -101,11 +102,12 @@ func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int
 		Month: d.Month.From, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
 		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,
 		IdleAwaited: d.idle.awaited, Settlements: d.idle.records, Contracts: d.contracted.records,
+		IssuerDetails: d.IssuerDetails, NumberPrefix: d.NumberPrefix,
 	}
 	for i := range d.statements {
 		s := &d.statements[i]
 		s.Serial = lastSerial + int64(i) + 1
-		s.Number, s.ClosedAt = statement.Optional(statement.Number(snap.ClusterID, s.Serial)), &c.ClosedAt
+		s.Number, s.ClosedAt = statement.Optional(statement.Number(d.NumberPrefix, snap.ClusterID, s.Serial)), &c.ClosedAt
 	}
 	for uid, billed := range d.cutoffs {
 		c.Cutoffs = append(c.Cutoffs, postgres.Cutoff{UID: uid, NamespaceUID: string(d.namespaceUIDs[uid]), FirstHour: billed.first, LastHour: billed.last})

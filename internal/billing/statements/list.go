@@ -11,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -25,7 +26,7 @@ type Filter struct {
 // List returns the stored statements in scope, by number. It returns
 // report.ErrNotFound if f.Number or f.Account matches none.
 func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Statement, error) {
-	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.From.IsZero(), "period": f.Month.From}
+	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.From.IsZero(), "period": f.Month.From, "detailed_format": statement.DetailedFormat}
 	if f.Account != "" {
 		account, err := snap.Account(ctx, f.Account)
 		if err != nil {
@@ -38,7 +39,12 @@ func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Sta
 		return nil, err
 	}
 	if f.Number != "" && len(all) == 0 {
-		return nil, fmt.Errorf("statement %q %w; a number looks like %s", f.Number, report.ErrNotFound, statement.Number(snap.ClusterID, 1))
+		history, err := readClosings(ctx, snap)
+		if err != nil {
+			return nil, err
+		}
+		example := statement.Number(CloseRequest{}.withDefaults(history, snap.ClusterID).NumberPrefix, snap.ClusterID, 1)
+		return nil, fmt.Errorf("statement %q %w; a number looks like %s", f.Number, report.ErrNotFound, example)
 	}
 
 	bySerial := make(map[int64]*statement.Statement, len(all))
@@ -49,13 +55,32 @@ func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Sta
 	type line struct {
 		statement.Line
 
-		Serial int64
+		Serial  int64
+		Price   statement.Price // If From is set.
+		Details *statement.LineDetails
+
+		HasPrice  bool
+		UnitPrice decimal.Decimal
 	}
 	q := snap.Query("the statement lines", sqlFile("lines"), pgx.NamedArgs{"serials": slices.Collect(maps.Keys(bySerial))})
-	return all, postgres.Each(ctx, snap.Tx, q, func(l *line) error {
+	err = postgres.Each(ctx, snap.Tx, q, func(l *line) error {
 		s := bySerial[l.Serial]
 		l.Amount = statement.Format(l.Rounded, s.Digits)
+		if l.Details != nil {
+			l.LineDetails = *l.Details
+		}
+		if l.HasPrice {
+			l.Price.UnitPrice = new(l.UnitPrice)
+		}
+		if !l.Price.From.IsZero() {
+			l.Price.Exact = l.Exact
+			l.Prices = []statement.Price{l.Price}
+		}
 		s.Lines = append(s.Lines, l.Line)
 		return nil
 	})
+	if err != nil {
+		return nil, err
+	}
+	return all, addReasons(ctx, snap, all)
 }

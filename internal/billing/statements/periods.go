@@ -8,6 +8,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A closing records that a month was closed, that is, invoiced. It is a row of
@@ -15,6 +16,8 @@ import (
 type closing struct {
 	Period          time.Time
 	Issuer          string
+	IssuerDetails   statement.IssuerDetails
+	NumberPrefix    string
 	AssumedCurrency string
 	Statements      int64
 	FormatVersion   int
@@ -25,7 +28,8 @@ type closings []closing
 
 func readClosings(ctx context.Context, snap *report.Snapshot) (closings, error) {
 	return query[closing](ctx, snap, "the closed months", `
-		SELECT period, issuer, coalesce(assumed_currency, '') AS assumed_currency, statement_count AS statements, format_version
+		SELECT period, issuer, coalesce(assumed_currency, '') AS assumed_currency, statement_count AS statements, format_version,
+		       coalesce(issuer_details, '{}') AS issuer_details, coalesce(number_prefix, '') AS number_prefix
 		  FROM billing_periods WHERE cluster_id = @cluster_id ORDER BY period`, nil)
 }
 

@@ -59,6 +59,7 @@ type closeCheck struct {
 
 	month   bill.Period
 	earlier closings
+	stored  []statement.Statement
 	uid     string // Limits the comparison of lines. Empty selects all.
 	result  *Verification
 }
@@ -80,7 +81,7 @@ func (c closeCheck) run(ctx context.Context, snap *report.Snapshot) error {
 	}
 	previous := c.earlier.issued()
 	for _, s := range stored {
-		if want := statement.Number(snap.ClusterID, previous+1); s.Serial != previous+1 || string(s.Number) != want {
+		if want := statement.Number(c.NumberPrefix, snap.ClusterID, previous+1); s.Serial != previous+1 || string(s.Number) != want {
 			c.reportf("expected number %s, found %s with serial %d", want, s.Number, s.Serial)
 		}
 		previous = s.Serial
@@ -88,7 +89,8 @@ func (c closeCheck) run(ctx context.Context, snap *report.Snapshot) error {
 		c.result.Statements++
 		c.result.Lines += len(s.Lines)
 	}
-	return c.checkLines(ctx, snap, stored)
+	c.stored = stored
+	return c.checkLines(ctx, snap)
 }
 
 func (c closeCheck) checkRounding(stored statement.Statement) {
@@ -102,7 +104,7 @@ func (c closeCheck) checkRounding(stored statement.Statement) {
 		c.reportf("%s totals %d micros, rounded to %d; its lines give %d and %d", stored.Number, stored.Exact, stored.Rounded, want.Exact, want.Rounded)
 	}
 	for i, l := range stored.Lines {
-		if w := want.Lines[i]; l != w {
+		if w := want.Lines[i]; l.Position != w.Position || l.Rounded != w.Rounded {
 			c.reportf("%s has line %d rounded to %d micros; expected line %d and %d", stored.Number, l.Position, l.Rounded, w.Position, w.Rounded)
 		}
 	}

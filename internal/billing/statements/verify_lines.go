@@ -24,7 +24,7 @@ type lineID struct {
 
 // checkLines reports each invoice line whose unrounded amount differs from the stored
 // charges or adjustment behind it. A line may exceed them if retention deleted some.
-func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, stored []statement.Statement) error {
+func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot) error {
 	cutoffs, err := readSpans(ctx, snap,
 		"SELECT subscription_uid::text AS uid, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
 		pgx.NamedArgs{"period": c.Period})
@@ -45,7 +45,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 	}
 
 	billed, excess := map[lineID]money.Micros{}, map[lineID]money.Micros{}
-	for _, s := range stored {
+	for _, s := range c.stored {
 		for _, l := range s.Lines {
 			id := lineID{l.LineKey, s.Addressee(), s.AccountUID, s.Currency}
 			billed[id] += money.Micros(l.Exact)
@@ -71,7 +71,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot, store
 	if c.FormatVersion == statement.MonthlyIdleFormat {
 		err = c.checkMonthlyIdle(ctx, snap, cutoffs, adjustments, dropped)
 	} else {
-		err = errors.Join(c.checkSettlements(ctx, snap, d, adjustments), c.checkContracts(ctx, snap, d, adjustments))
+		err = errors.Join(c.checkSettlements(ctx, snap, d, adjustments), c.checkContracts(ctx, snap, d, adjustments), c.checkDetails(ctx, snap, charges, dropped))
 	}
 	slices.Sort(c.result.Differences[first:])
 	return err
@@ -88,7 +88,7 @@ func (c closeCheck) readCharges(ctx context.Context, snap *report.Snapshot, bill
 	if err != nil {
 		return nil, nil, err
 	}
-	if charges, err = (report.ChargeReader{Snapshot: snap}).Hours(ctx, covered.list()); err != nil {
+	if charges, err = (report.ChargeReader{Snapshot: snap, Priced: c.detailed()}).Hours(ctx, covered.list()); err != nil {
 		return nil, nil, err
 	}
 	retained, hasRows := spansOf(charges, isFinal), map[[2]string]bool{}

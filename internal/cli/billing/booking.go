@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -103,4 +104,19 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 	default:
 		fmt.Fprintln(w, "\nNothing was written (dry run).")
 	}
+}
+
+// extend appends optional cells, so that the output is unchanged for those who do not use them.
+func extend(cells []any, extended bool, optional ...any) []any {
+	if extended {
+		return append(cells, optional...)
+	}
+	return cells
+}
+
+func optionalTime(t *time.Time) string {
+	if t == nil {
+		return ""
+	}
+	return t.Format(time.RFC3339)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // newCloseCommand returns "kubectl finops close", which turns a month's charges into
@@ -25,9 +26,12 @@ func newCloseCommand(o *options) *cobra.Command {
 		Short: "Close a month and issue its statements",
 		Long: `Issue one numbered statement per account and currency, and close the month and
 all earlier ones. This cannot be undone: preview it with --dry-run. An incomplete
-month is refused with every reason. Closing a month again prints its statements.`,
+month is refused with every reason. Closing a month again prints its statements.
+
+The issuer, its details and the number prefix default to those of the previous close.
+The value - removes a detail or the prefix.`,
 		Example: `  kubectl finops close --database --period last-month --dry-run
-  kubectl finops close --database --period 2027-01 --issuer "Platform team"`,
+  kubectl finops close --database --period 2027-01 --issuer "Platform team" --issuer-address "1 Main Street" --number-prefix INV`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if !o.scope().All() {
@@ -40,7 +44,7 @@ month is refused with every reason. Closing a month again prints its statements.
 			for i, reason := range q.Allow {
 				q.Allow[i] = strings.TrimSpace(reason)
 			}
-			if err := errors.Join(rejectEmpty(cmd, "issuer", "assume-currency"), q.Validate()); err != nil {
+			if err := errors.Join(rejectEmpty(cmd, "issuer", "issuer-email", "issuer-tax-id", "number-prefix", "assume-currency"), q.Validate()); err != nil {
 				return err
 			}
 			return o.closeMonth(cmd.Context(), q)
@@ -49,6 +53,10 @@ month is refused with every reason. Closing a month again prints its statements.
 	flags := cmd.Flags()
 	flags.StringVar(&period, "period", "", "The `MONTH` to close, such as 2027-01 or last-month")
 	flags.StringVar(&q.Issuer, "issuer", "", "The issuer's `NAME` (default: that of the previous close, or the cluster id)")
+	flags.StringArrayVar(&q.IssuerDetails.Address, "issuer-address", nil, "A `LINE` of the issuer's address; repeat it for each line")
+	flags.StringVar(&q.IssuerDetails.Email, "issuer-email", "", "The issuer's email `ADDRESS`")
+	flags.StringVar(&q.IssuerDetails.TaxID, "issuer-tax-id", "", "The issuer's tax or VAT `ID`")
+	flags.StringVar(&q.NumberPrefix, "number-prefix", "", "The `PREFIX` of the statement numbers, such as INV for INV-000001")
 	flags.DurationVar(&q.Grace, "grace", statements.DefaultGrace, "How long after its end the month stays open")
 	flags.Var(uppercase(&q.AssumeCurrency), "assume-currency", "The `CURRENCY` of fees that were charged without an active PriceBook")
 	flags.StringSliceVar(&q.Allow, "allow", nil, "Close despite these `REASONS`: "+strings.Join(statements.Waivable, ", "))
@@ -85,12 +93,13 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 	if err != nil {
 		return err
 	}
+	statement.AsIssued(closed.Statements)
 	for _, w := range closed.Warnings {
 		o.warnf("%s (%s): %s", w.Reason, w.Subject, w.Message)
 	}
 	return o.print(result{
 		value: closed,
-		csv:   func(w *csvWriter) { writeStatementRecords(w, closed.Statements) },
+		csv:   func(w *csvWriter) { statements.WriteRecords(w.records, closed.Statements) },
 		table: func(w io.Writer) {
 			writeStatementList(w, closed.Statements)
 			if closed.Idle != nil {

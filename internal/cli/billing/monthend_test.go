@@ -123,9 +123,13 @@ func TestMonthEndOutput(t *testing.T) {
 		"createdAt":"2027-02-03T12:00:00Z","databaseRole":"`+db.Pool.Config().ConnConfig.User+`"}]}`)
 	const (
 		line = `"name":"acme-web","uid":"UID","period":"2027-01","offering":"catalogue/standard"`
-		body = `"period":"2027-01","issuer":"=1+1","namespace":"acme","namespaceUid":null,"currency":"EUR","exactMicros":"-1165000","total":"-1.17","lines":[
-			{"line":1,` + line + `,"kind":"charge","meter":"subscription","adjustmentId":null,"exactMicros":"335000","amount":"0.33"},
-			{"line":2,` + line + `,"kind":"credit","meter":null,"adjustmentId":"c1","exactMicros":"-1500000","amount":"-1.50"}]`
+		body = `"period":"2027-01","issuer":"=1+1","namespace":"acme","namespaceUid":null,"currency":"EUR","exactMicros":"-1165000","total":"-1.17","detailed":true,
+			"steps":[{"kind":"charge","description":"Fees and usage","amount":"0.33","subtotal":"0.33"},
+				{"kind":"credit","description":"Credits","amount":"-1.50","subtotal":"-1.17"}],"lines":[
+			{"line":1,` + line + `,"kind":"charge","meter":"subscription","adjustmentId":null,"exactMicros":"335000","amount":"0.33","description":"Subscription fee",
+				"prices":[{"from":"2027-01-10T00:00:00Z","to":"2027-01-10T01:00:00Z","quantity":"1","unitPrice":"0.335","exactMicros":"335000"}]},
+			{"line":2,` + line + `,"kind":"credit","meter":null,"adjustmentId":"c1","exactMicros":"-1500000","amount":"-1.50",
+				"description":"Credit","reason":"Outage","notes":["Outage (reference c1)"]}]`
 		issued = `"statements":[{"number":"default-000001","closedAt":"2027-02-03T12:00:00Z",` + body + `}]`
 	)
 	wantJSON(closeJanuary+"--issuer =1+1 --dry-run", `{"period":"2027-01","created":false,"statements":[{"number":null,"closedAt":null,`+body+`}]}`)
@@ -137,8 +141,9 @@ func TestMonthEndOutput(t *testing.T) {
 	runPlugin(t, db.DSN, shellWords("statements default-000001 -n other")...).wantCode(t, exitFailed)
 	runPlugin(t, db.DSN, shellWords("adjust --id c2 --reason Undo --reverse c1 -n other")...).wantCode(t, exitFailed)
 
-	records := strings.Fields(runPlugin(t, db.DSN, "statements", "-o", "csv").wantCode(t, 0).stdout)
-	wantEqual(t, "default-000001,2027-01,2027-02-03T12:00:00Z,'=1+1,acme,,EUR,2,acme-web,"+web.UID+",2027-01,credit,,c1,catalogue/standard,-1.500000,-1.50", records[2])
+	records := strings.Split(runPlugin(t, db.DSN, "statements", "-o", "csv").wantCode(t, 0).stdout, "\r\n")
+	wantEqual(t, "default-000001,2027-01,2027-02-03T12:00:00Z,'=1+1,acme,,EUR,2,acme-web,"+web.UID+",2027-01,credit,,c1,catalogue/standard,-1.500000,-1.50"+
+		",,,,Credit,,,,,,Outage,Outage (reference c1),,acme,,,,,,,", records[2])
 }
 
 // A re-rating books the difference that other prices make to a month, minus what earlier

@@ -41,13 +41,16 @@ func (o *options) addFlags(root *cobra.Command) {
 	o.kube = plugin.AddConnectionFlags(root)
 	flags.StringSliceVarP(&o.namespaces, "namespace", "n", nil, "Show only these namespaces: `NS[,NS]`")
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
-	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv")
+	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv; statements also has pdf")
 	flags.DurationVar(&o.clockOffset, "clock-offset", 0, "Offset added to the clock, as on the provider; for tests only")
 	flags.BoolVar(&o.database, "database", false, "Connect to the PostgreSQL database in POSTGRES_CONNECTION_STRING instead of the billing API")
 }
 
 func (o *options) validate(cmd *cobra.Command) error {
-	if !slices.Contains(outputFormats, o.output) {
+	if extra := cmd.Annotations[extraOutput]; !slices.Contains(outputFormats, o.output) && (extra == "" || o.output != extra) {
+		if extra != "" {
+			return bill.Invalidf("invalid --output %q: use table, json, yaml, csv or %s", o.output, extra)
+		}
 		return bill.Invalidf("invalid --output %q: use table, json, yaml or csv", o.output)
 	}
 	if cmd.Flags().Changed("namespace") && len(o.namespaces) == 0 {

@@ -19,6 +19,9 @@ const (
 
 var outputFormats = []string{outputTable, outputJSON, outputYAML, outputCSV}
 
+// extraOutput is the annotation of a command that has one more format.
+const extraOutput = "extra-output"
+
 // A result is the output of a command in every format. The functions need not check
 // for write errors: print reports them.
 type result struct {

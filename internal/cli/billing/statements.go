@@ -22,12 +22,21 @@ import (
 // of one account or namespace, in one currency, for a closed month.
 func newStatementsCommand(o *options) *cobra.Command {
 	var period string
+	var to pdfTarget
 	cmd := &cobra.Command{
 		Use:   "statements [NUMBER]",
 		Short: "List the statements of closed months, or show one with its lines",
+		Long: `List the statements of closed months, or show one with its lines.
+
+With -o pdf, it writes one document to standard output or --file, or one file per
+statement to --dir. A statement whose text cannot be printed is reported, and the
+others are still written.`,
+		Annotations: map[string]string{extraOutput: outputPDF},
 		Example: `  kubectl finops statements --period 2027-01
   kubectl finops statements --account acme
-  kubectl finops statements --database default-000001`,
+  kubectl finops statements --database default-000001
+  kubectl finops statements default-000001 -o pdf > statement.pdf
+  kubectl finops statements --period last-month -o pdf --dir statements`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var filter statements.Filter
@@ -41,16 +50,21 @@ func newStatementsCommand(o *options) *cobra.Command {
 					return err
 				}
 			}
-			return o.listStatements(cmd.Context(), filter)
+			if err := o.checkPDFTarget(cmd, to); err != nil {
+				return err
+			}
+			return o.listStatements(cmd.Context(), filter, to)
 		},
 	}
 	cmd.Flags().StringVar(&period, "period", "", "Show only this `MONTH`, such as 2027-01 or last-month")
+	cmd.Flags().StringVar(&to.file, "file", stdoutPath, "Write one PDF to `PATH`, replacing it only once it is complete; - is standard output")
+	cmd.Flags().StringVar(&to.dir, "dir", "", "Write one PDF per statement, named after its number, to `DIRECTORY`")
 	o.addAccountFlag(cmd)
 	o.addFleetFlag(cmd)
 	return cmd
 }
 
-func (o *options) listStatements(ctx context.Context, filter statements.Filter) error {
+func (o *options) listStatements(ctx context.Context, filter statements.Filter, to pdfTarget) error {
 	reports, err := o.sumReports(ctx)
 	if err != nil {
 		return err
@@ -67,13 +81,19 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter) 
 		o.warnf("%s is not closed%s; preview its statements with close --dry-run", filter.Month, where)
 	}
 	all := list.Statements
+	if o.output == outputPDF {
+		return o.writePDFs(all, to)
+	}
+	if o.output != outputCSV { // CSV has either all columns for details or none.
+		statement.AsIssued(all)
+	}
 	r := result{
 		value: map[string]any{"statements": all},
-		csv:   func(w *csvWriter) { writeStatementRecords(w, all) },
+		csv:   func(w *csvWriter) { statements.WriteRecords(w.records, all) },
 		table: func(w io.Writer) { writeStatementList(w, all) },
 	}
 	if filter.Number != "" {
-		r.table = func(w io.Writer) { writeStatement(w, all[0]) }
+		r.table = func(w io.Writer) { writeStatement(w, &all[0]) }
 	}
 	return o.print(r)
 }
@@ -98,11 +118,15 @@ func writeStatementList(w io.Writer, all []statement.Statement) {
 	t.write(w)
 }
 
-func writeStatement(w io.Writer, s statement.Statement) {
+func writeStatement(w io.Writer, s *statement.Statement) {
 	header := newTable("Statement:", string(s.Number))
-	header.row("Issuer:", s.Issuer)
 	to := cmp.Or(s.BillTo, &statement.BillTo{})
 	for _, field := range [][2]string{
+		{"Issuer:", s.Issuer},
+		{"Issuer address:", strings.Join(s.IssuerDetails.Address, ", ")},
+		{"Issuer email:", s.IssuerDetails.Email},
+		{"Issuer tax ID:", s.IssuerDetails.TaxID},
+		{"Tenant:", s.Tenant},
 		{"Namespace:", s.Namespace},
 		{"Namespace UID:", string(s.NamespaceUID)},
 		{"Account:", s.AccountName},
@@ -110,59 +134,83 @@ func writeStatement(w io.Writer, s statement.Statement) {
 		{"Address:", strings.Join(to.Address, ", ")},
 		{"Reference:", to.Reference},
 		{"Cost center:", to.CostCenter},
+		{"Period:", s.Period},
+		{"Closed:", s.ClosedAt.Format(time.RFC3339)},
 	} {
 		if field[1] != "" {
 			header.row(field[0], field[1])
 		}
 	}
-	header.row("Period:", s.Period)
-	header.row("Closed:", s.ClosedAt.Format(time.RFC3339))
 	header.write(w)
 	fmt.Fprintln(w)
+	writeStatementLines(w, s)
+	writeStatementNotes(w, s)
 
-	t := newTable("LINE", "SUBSCRIPTION", "OFFERING", "PERIOD", "KIND", "METER", s.Currency)
-	for _, l := range s.Lines {
+	if len(s.Steps) > 1 {
+		fmt.Fprintln(w)
+		t := newTable("STEP", s.Currency, "SUBTOTAL")
+		for _, step := range s.Steps {
+			t.row(step.Description, number(step.Amount), number(step.Subtotal))
+		}
+		t.write(w)
+	}
+	if len(s.Credits) > 0 {
+		fmt.Fprintln(w)
+		t := newTable("PREPAID CREDIT", "VALID", "GRANTED", "USED", "LEFT")
+		for _, c := range s.Credits {
+			t.row(c.ID, c.Validity(), ungrouped(s.Money(c.Granted)), number(s.Used(c.ID)), ungrouped(s.Money(c.Left)))
+		}
+		t.write(w)
+	}
+}
+
+// ungrouped removes the separators of thousands, which no table has.
+func ungrouped(text string) number { return number(strings.ReplaceAll(text, ",", "")) }
+
+func writeStatementLines(w io.Writer, s *statement.Statement) {
+	header, blank := []string{"LINE", "SUBSCRIPTION", "OFFERING", "PERIOD", "KIND", "METER"}, []any{}
+	if s.Detailed {
+		header, blank = append(header, "SERVICE", "QUANTITY", "UNIT", "PRICE"), []any{"", number(""), "", number("")}
+	}
+	t := newTable(append(header, s.Currency)...)
+	for i := range s.Lines {
+		l := &s.Lines[i]
 		kind := strings.TrimSpace(fmt.Sprint(l.Kind, " ", l.AdjustmentID))
 		if l.Kind.Contractual() {
 			kind = strings.TrimSpace(fmt.Sprint(l.Kind, " ", l.TermID))
 		}
-		t.row(l.Position, cmp.Or(path.Join(l.LineNamespace, l.Name), "-"), cmp.Or(l.Offering, "-"), l.Period, kind, cmp.Or(l.Source(), "-"), number(l.Amount))
+		figures := func(r statement.Row) []any {
+			return []any{r.Dates, ungrouped(r.Quantity), l.Unit, ungrouped(r.UnitPrice)}
+		}
+		rows, own := s.Rows(l), blank
+		if len(l.Prices) == 1 {
+			own = figures(rows[0])
+		}
+		t.row(slices.Concat([]any{l.Position, cmp.Or(path.Join(l.LineNamespace, l.Name), "-"), cmp.Or(l.Offering, "-"), l.Period, kind, cmp.Or(l.Source(), "-")},
+			own, []any{number(l.Amount)})...)
+		for j := 0; len(rows) > 1 && j < len(rows); j++ {
+			t.row(slices.Concat([]any{"", "", "", "", "", ""}, figures(rows[j]), []any{number("")})...)
+		}
 	}
-	t.row("", "TOTAL", "", "", "", "", number(s.Total))
+	t.row(slices.Concat([]any{"", "TOTAL", "", "", "", ""}, blank, []any{number(s.Total)})...)
 	t.write(w)
 }
 
-// writeStatementRecords writes one CSV record for each line item of each statement. It adds
-// the columns of accounts and classes if any statement has them.
-func writeStatementRecords(w *csvWriter, all []statement.Statement) {
-	extended := slices.ContainsFunc(all, func(s statement.Statement) bool {
-		return s.AccountName != "" || slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Class != "" })
-	})
-	w.row(extend([]any{
-		"number", "billingPeriod", "closedAt", "issuer", "namespace", "namespaceUid", "currency",
-		"line", "name", "uid", "period", "kind", "meter", "adjustmentId", "offering", "exact", "amount",
-	}, extended, "class", "account", "termId")...)
-	for _, s := range all {
-		for _, l := range s.Lines {
-			w.row(extend([]any{
-				s.Number, s.Period, optionalTime(s.ClosedAt), s.Issuer, cmp.Or(s.Namespace, l.LineNamespace), s.NamespaceUID, s.Currency,
-				l.Position, l.Name, l.UID, l.Period, l.Kind, l.Meter, l.AdjustmentID, l.Offering, l.Exact, number(l.Amount),
-			}, extended, l.Class, s.AccountName, l.TermID)...)
+func writeStatementNotes(w io.Writer, s *statement.Statement) {
+	t, noted := newTable("LINE", "NOTE"), false
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		notes := l.Notes
+		if s.Detailed && l.Kind == statement.Charge && l.Source().Custom() && l.Description != string(l.Meter) {
+			notes = append([]string{l.Description}, notes...)
+		}
+		for _, note := range notes {
+			t.row(l.Position, note)
+			noted = true
 		}
 	}
-}
-
-// extend appends optional cells, so that the output is unchanged for those who do not use them.
-func extend(cells []any, extended bool, optional ...any) []any {
-	if extended {
-		return append(cells, optional...)
+	if noted {
+		fmt.Fprintln(w)
+		t.write(w)
 	}
-	return cells
-}
-
-func optionalTime(t *time.Time) string {
-	if t == nil {
-		return ""
-	}
-	return t.Format(time.RFC3339)
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/big"
+	"reflect"
 	"strings"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -48,6 +51,9 @@ type Closing struct {
 	Allowed                 []string
 	Waived                  []bill.Blocker
 
+	IssuerDetails statement.IssuerDetails
+	NumberPrefix  string
+
 	IdleHoursMissing *int                // Nil if no Subscription shares idle cost in Month.
 	IdleAwaited      []time.Time         // The hours of all settled months that lacked idle cost.
 	Settlements      []settlement.Record // Of the months whose idle cost it divided.
@@ -69,13 +75,13 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	for _, s := range c.Statements {
 		headers = append(headers, []any{
 			clusterID, s.Serial, string(s.Number), c.Month, s.Namespace, binaryUID(s.NamespaceUID), s.Currency, int64(s.Exact), int64(s.Rounded), s.Digits,
-			nullable(s.AccountName), binaryUID(s.AccountUID), s.BillTo,
+			nullable(s.AccountName), binaryUID(s.AccountUID), s.BillTo, unlessZero(s.Details),
 		})
 		for _, l := range s.Lines {
-			lines = append(lines, []any{
+			lines = append(lines, append([]any{
 				clusterID, s.Serial, l.Position, bill.MonthNamed(l.Period).From, binaryUID(l.UID), optionalID(l.VersionID), l.Name, l.Offering,
 				string(l.Kind), nullable(l.Source()), nullable(l.AdjustmentID), int64(l.Exact), int64(l.Rounded), nullable(l.LineNamespace), nullable(l.TermID),
-			})
+			}, detailColumns(l.LineDetails)...))
 		}
 	}
 	for _, b := range c.Cutoffs {
@@ -84,6 +90,7 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	period := []any{
 		clusterID, c.Month, c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
 		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing, c.IdleAwaited, c.Settlements, c.Contracts,
+		unlessZero(c.IssuerDetails), nullable(c.NumberPrefix),
 	}
 
 	for _, t := range []struct {
@@ -91,17 +98,48 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 		rows           [][]any
 	}{
 		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version " +
-			"idle_hours_missing idle_awaited settlements contracts", [][]any{period}},
+			"idle_hours_missing idle_awaited settlements contracts issuer_details number_prefix", [][]any{period}},
 		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
-		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits account account_uid bill_to", headers},
+		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits account account_uid bill_to details", headers},
 		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +
-			"kind meter adjustment_id exact_micros amount_micros namespace term_id", lines},
+			"kind meter adjustment_id exact_micros amount_micros namespace term_id service_from service_to quantity unit_price details", lines},
 	} {
 		if err := insert(ctx, tx, t.table, t.columns, t.rows...); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// detailColumns returns the last five columns of statement_lines.
+func detailColumns(d statement.LineDetails) []any {
+	if len(d.Prices) != 1 {
+		return []any{nil, nil, nil, nil, unlessZero(d)}
+	}
+	p := d.Prices[0]
+	var price pgtype.Numeric
+	if p.UnitPrice != nil {
+		price = exactNumeric(*p.UnitPrice)
+	}
+	d.Prices = nil
+	return []any{p.From, p.To, exactNumeric(p.Quantity), price, unlessZero(d)}
+}
+
+func exactNumeric(d decimal.Decimal) pgtype.Numeric {
+	digits, exponent := d.AppendDigits([]byte{'0'})
+	coefficient, _ := new(big.Int).SetString(string(digits), 10)
+	if d.Sign() < 0 {
+		coefficient.Neg(coefficient)
+	}
+	return pgtype.Numeric{Int: coefficient, Exp: exponent, Valid: true}
+}
+
+// unlessZero maps the zero value to NULL.
+func unlessZero(value any) any {
+	if reflect.ValueOf(value).IsZero() {
+		return nil
+	}
+	return value
 }
 
 // AddAdjustments stores the rows of one id.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // Monthly are the terms that apply to a month's quantity of one source.
@@ -67,6 +68,34 @@ func (t Tiers) weigh(quantity decimal.Decimal) decimal.Decimal {
 		}
 	}
 	return quantity
+}
+
+// Reached returns the parts of a quantity in each tier, as a statement shows them.
+func (t Tiers) Reached(quantity decimal.Decimal) (parts []statement.Tier) {
+	var below decimal.Decimal
+	for i, s := range t.Steps {
+		if quantity.Cmp(below) <= 0 {
+			break
+		}
+		part := statement.Tier{Above: below, Quantity: quantity.Sub(below), Percent: decimal.FromBig(big.NewInt(s.FactorMilli), -1)}
+		if s.UpTo != nil && i < len(t.Steps)-1 {
+			if s.UpTo.Cmp(below) <= 0 {
+				continue
+			}
+			if part.UpTo = *s.UpTo; quantity.Cmp(part.UpTo) > 0 {
+				part.Quantity = part.UpTo.Sub(below)
+			}
+			below = part.UpTo
+		}
+		if t.Mode == "Volume" {
+			part.Quantity, parts = quantity, nil
+		}
+		parts = append(parts, part)
+		if part.UpTo.Sign() == 0 {
+			break
+		}
+	}
+	return parts
 }
 
 // Pricing is the part of an Offering's spec.pricing that has monthly terms.

@@ -42,6 +42,7 @@ type ContractResult struct {
 	Record contract.Record // With what was available of each credit.
 	Due    []Line          // Including what is booked already.
 	Pools  []Pool
+	Owed   map[string][]Line // By account uid: the amounts before discounts.
 }
 
 // A Pool is the usage to which monthly terms were applied together.
@@ -72,6 +73,7 @@ func (c *Contract) settle(idle []Line, drawn map[contract.CreditKey]money.Micros
 			}
 		}
 	}
+	r.Owed = owed
 	booked := map[contract.CreditKey]money.Micros{}
 	for _, l := range c.Booked {
 		if l.Kind == statement.Prepaid {

@@ -16,9 +16,12 @@ import (
 // FormatVersion identifies the rules by which [Build] computes statements (monthly
 // invoices). It is stored when a month's statements are issued, so that they can still
 // be verified after the rules change.
-const FormatVersion = 2
+const FormatVersion = 3
 
-// MonthlyIdleFormat is the earlier format, which divided idle cost by month and not by hour.
+// DetailedFormat is the first format with [Details], [LineDetails] and number prefixes.
+const DetailedFormat = 3
+
+// MonthlyIdleFormat is the first format, which divided idle cost by month and not by hour.
 const MonthlyIdleFormat = 1
 
 // A Kind is the origin of a line.
@@ -92,6 +95,7 @@ type BillTo struct {
 // A Statement is what one account owes in one currency.
 type Statement struct {
 	Account
+	Details
 
 	Number   Optional    `json:"number"` // Unset in a preview, like ClosedAt.
 	Period   string      `json:"period"` // Such as 2027-01.
@@ -102,6 +106,10 @@ type Statement struct {
 	Total    string      `json:"total"` // Rounded, in currency units.
 	Lines    []Line      `json:"lines"`
 	BillTo   *BillTo     `json:"billTo,omitempty"`
+
+	Detailed      bool          `json:"detailed,omitempty"` // False before [DetailedFormat].
+	IssuerDetails IssuerDetails `json:"issuerDetails,omitzero"`
+	Steps         []Step        `json:"steps,omitempty"` // In the order of the settlement; see [Statement.Describe].
 
 	Serial  int64        `json:"-"`
 	Digits  int          `json:"-"` // Decimals of the minor unit.
@@ -130,11 +138,21 @@ func (k LineKey) Source() meter.Name { return meter.Name(k.Meter).WithClass(k.Cl
 // A Line is one adjustment, or the charges of one Subscription, month and meter.
 type Line struct {
 	LineKey
+	LineDetails
 
 	Position int         `json:"line"`
 	Offering string      `json:"offering"`
 	Exact    bill.Micros `json:"exactMicros"`
 	Amount   string      `json:"amount"` // Rounded, in currency units.
+
+	// Reason is the one given to adjust or rerate, and Reverses the id that the adjustment reverses.
+	Reason   string `json:"reason,omitempty"`
+	Reverses string `json:"reverses,omitempty"`
+
+	// [Statement.Describe] derives these, for readers.
+	Description string   `json:"description,omitempty"` // Such as CPU or Discount loyalty.
+	Unit        string   `json:"unit,omitempty"`        // Of the quantities, such as core-hours.
+	Notes       []string `json:"notes,omitempty"`       // The reason and the details, as sentences.
 
 	VersionID int64        `json:"-"` // The newest Subscription version that it covers.
 	Rounded   money.Micros `json:"-"`
@@ -150,9 +168,6 @@ type Entry struct {
 	VersionID int64
 	Amount    money.Micros
 }
-
-// Number returns the number of a cluster's nth statement.
-func Number(clusterID string, serial int64) string { return fmt.Sprintf("%s-%06d", clusterID, serial) }
 
 // Build returns a statement for each account and currency that has a non-zero line,
 // in the order in which they are numbered. It leaves number, period, time and issuer

@@ -1,0 +1,95 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/provider-finops/provider-finops/internal/billing/pdf"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+func parseStatements(p *parameters) responder {
+	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", bill.Period{}, p.parseMonth)}
+	switch optional(p, "format", "json", oneOf("json", "csv", "pdf")) {
+	case "csv":
+		return respondFile(f, writeStatementCSV)
+	case "pdf":
+		if !p.values.Has("number") && !p.values.Has("period") {
+			p.reject("format", `pdf needs "number" or "period"`)
+		}
+		return respondFile(f, writeStatementPDF)
+	}
+	return respondJSON(func(ctx context.Context, from Database) (any, error) {
+		list, err := from.Statements(ctx, f)
+		if err != nil {
+			return nil, err
+		}
+		meters := meterSet{}
+		for i := range list.Statements {
+			for j := range list.Statements[i].Lines {
+				meters.add(string(list.Statements[i].Lines[j].Meter))
+			}
+		}
+		described, err := meters.describe(ctx, from)
+		return statementsBody{StatementList: list, meterDescriptions: described}, err
+	})
+}
+
+// A statementFile is a download, whose name has no extension yet.
+type statementFile struct {
+	name       string
+	statements []statement.Statement
+	warn       func(string)
+}
+
+func respondFile(f statements.Filter, write func(http.ResponseWriter, statementFile) error) responder {
+	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
+		list, err := from.Statements(ctx, f)
+		if err != nil {
+			return err
+		}
+		file := statementFile{name: "statements", statements: list.Statements, warn: from.Warn}
+		if f.Number != "" {
+			file.name = pdf.BaseName(&list.Statements[0])
+		} else if !f.Month.To.IsZero() {
+			file.name += "-" + f.Month.String()
+		}
+		return write(w, file)
+	}
+}
+
+func attach(w http.ResponseWriter, contentType, name string) {
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="%s"`, name))
+}
+
+func writeStatementCSV(w http.ResponseWriter, file statementFile) error {
+	attach(w, "text/csv; charset=utf-8", file.name+".csv")
+	return statements.WriteCSV(w, file.statements)
+}
+
+// writeStatementPDF refuses the request only if no statement can be printed.
+func writeStatementPDF(w http.ResponseWriter, file statementFile) error {
+	const maxReported = 10 // Proxies limit the size of headers. The document names every one.
+	if len(file.statements) == 0 {
+		return Errorf(http.StatusNotFound, "there are no statements to print; is the month closed?")
+	}
+	var unprintable []bill.Blocker
+	for i := range file.statements {
+		if problems := pdf.Check(&file.statements[i]); len(problems) > 0 {
+			unprintable = append(unprintable, bill.Blocker{Reason: statements.ReasonTextNotPrintable, Subject: problems[0].Statement, Message: problems[0].Error()})
+		}
+	}
+	reported := unprintable[:min(len(unprintable), maxReported)]
+	if len(unprintable) == len(file.statements) {
+		return bill.Refuse(reported...)
+	}
+	for _, b := range reported {
+		file.warn(b.Message)
+	}
+	attach(w, pdf.ContentType, file.name+".pdf")
+	return pdf.WriteAvailable(w, file.statements...)
+}

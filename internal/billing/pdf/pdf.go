@@ -1,0 +1,142 @@
+// Package pdf prints statements on A4 pages. The same statements always give the same bytes.
+package pdf
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"codeberg.org/go-pdf/fpdf"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// ContentType is the media type of a document.
+const ContentType = "application/pdf"
+
+// Write writes one document in which each statement starts a page. If a statement has text that
+// cannot be printed, it writes nothing and returns a [*TextError].
+func Write(w io.Writer, statements ...statement.Statement) error {
+	for i := range statements {
+		if problems := Check(&statements[i]); len(problems) > 0 {
+			return problems[0]
+		}
+	}
+	return WriteAvailable(w, statements...)
+}
+
+// WriteAvailable is like Write, but a statement that fails [Check] is replaced by a page that says why.
+func WriteAvailable(w io.Writer, statements ...statement.Statement) error {
+	if len(statements) == 0 {
+		return errors.New("cannot write a PDF without statements")
+	}
+	d := newDocument(statements)
+	for _, s := range statements {
+		var rows []row
+		if problems := Check(&s); len(problems) > 0 {
+			rows = notice(&s, problems[0])
+		} else {
+			s.Lines = slices.Clone(s.Lines)
+			s.Describe()
+			rows = layOut(&s)
+		}
+		pages := paginate(rows)
+		for i, page := range pages {
+			d.addPage(page, footer(&s, i+1, len(pages)))
+			if i == 0 && len(statements) > 1 {
+				d.Bookmark(escaped(number(&s)+" "+s.Addressee()), 0, 0)
+			}
+		}
+	}
+	if err := d.Output(w); err != nil {
+		return fmt.Errorf("cannot write the PDF: %w", err)
+	}
+	return nil
+}
+
+// FileName returns a name for the file of one statement, such as INV-000001.pdf. It is safe in a
+// path, an object key and a header, and differs for each number of a cluster.
+func FileName(s *statement.Statement) string { return BaseName(s) + ".pdf" }
+
+// BaseName is FileName without the extension.
+func BaseName(s *statement.Statement) string {
+	return strings.Map(func(r rune) rune {
+		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || r == '-' {
+			return r
+		}
+		return '_' // Also for a dot, after which Windows would take CON.1 for a device.
+	}, number(s))
+}
+
+func number(s *statement.Statement) string { return cmp.Or(string(s.Number), "Preview") }
+
+// A document draws rows.
+type document struct {
+	*fpdf.Fpdf
+
+	current style
+}
+
+const fontFamily = "LiberationSans"
+
+func newDocument(statements []statement.Statement) *document {
+	d := &document{Fpdf: fpdf.NewCustom(&fpdf.InitType{UnitStr: "pt", Size: fpdf.SizeType{Wd: pageWidth.points(), Ht: pageHeight.points()}})}
+	issued := time.Unix(0, 0)
+	for i := range statements {
+		if at := statements[i].ClosedAt; at != nil && at.After(issued) {
+			issued = *at
+		}
+	}
+	// Without these, the library uses the clock and the order of maps.
+	d.SetCreationDate(issued.UTC())
+	d.SetModificationDate(issued.UTC())
+	d.SetCatalogSort(true)
+	d.SetProducer("provider-finops", false)
+	d.SetLang("en")
+	if len(statements) == 1 {
+		d.SetTitle("Statement "+escaped(number(&statements[0])), true)
+	} else {
+		d.SetTitle("Statements", true)
+	}
+	d.SetAutoPageBreak(false, 0)
+	for name, file := range fontFiles {
+		d.AddUTF8FontFromBytes(fontFamily, name, bytes.Clone(file)) // The library pads tables in place.
+	}
+	return d
+}
+
+func (d *document) addPage(rows []row, footer row) {
+	d.AddPage()
+	d.current = style{}
+	y := margin
+	for _, r := range rows {
+		d.draw(r, y)
+		y += r.height
+	}
+	d.draw(footer, pageHeight-margin+8*pt)
+}
+
+func (d *document) draw(r row, top length) {
+	if r.rule != 0 {
+		shade := 40
+		if r.rule == hairline {
+			shade = 200
+		}
+		d.SetDrawColor(shade, shade, shade)
+		d.SetLineWidth(r.rule.points())
+		d.Line(margin.points(), top.points(), (margin + bodyWidth).points(), top.points())
+	}
+	for _, t := range r.texts {
+		if t.style != d.current {
+			d.SetFont(fontFamily, t.style.font, t.style.size.points())
+			d.SetTextColor(t.style.gray, t.style.gray, t.style.gray)
+			d.current = t.style
+		}
+		d.Text((margin + t.x).points(), (top + r.baseline).points(), t.text)
+	}
+}

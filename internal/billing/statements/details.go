@@ -1,0 +1,152 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// addDetails sets all that the statements print besides their amounts.
+func (d *draft) addDetails(ctx context.Context, snap *report.Snapshot) error {
+	prices, err := readPrices(ctx, snap, d.billed, d.AssumeCurrency)
+	if err != nil {
+		return err
+	}
+	catalog, err := postgres.MeterCatalog(ctx, snap.Tx, snap.ClusterID)
+	if err != nil {
+		return err
+	}
+	drawn, err := drawnThrough(ctx, snap, d.Month)
+	if err != nil {
+		return err
+	}
+	for _, a := range d.contracted.rows {
+		if a.Kind == statement.Prepaid {
+			drawn[contract.CreditKey{AccountUID: a.AccountUID, ID: a.TermID, Currency: a.Currency}] -= money.Micros(a.Amount)
+		}
+	}
+	explained, contractID := map[string]settlement.Explanation{}, statement.Optional(statement.ContractID(d.Month))
+	for _, result := range d.contracted.results {
+		explained[result.Record.Period.String()] = result.Explain()
+	}
+	for i := range d.statements {
+		s := &d.statements[i]
+		for j := range s.Lines {
+			if l := &s.Lines[j]; l.Kind == statement.Charge {
+				l.LineDetails = prices.details(s.Currency, l)
+			} else if l.AdjustmentID == contractID {
+				l.LineDetails = d.contractDetails(explained[l.Period], s, l)
+			}
+		}
+		s.Detailed, s.Tenant, s.CustomMeters = true, d.tenant(s), customMeters(s, catalog)
+		if account := d.contracts.Account(s.AccountUID); account != nil {
+			if s.Credits, err = balances(s, account, drawn); err != nil {
+				return err
+			}
+		}
+	}
+	return addReasons(ctx, snap, d.statements)
+}
+
+// contractDetails shows the figures of a pool only to the account or the namespace that has all of it.
+func (d directory) contractDetails(e settlement.Explanation, s *statement.Statement, l *statement.Line) statement.LineDetails {
+	return e.Details(s, l, func(p *settlement.Pool) bool {
+		return p.AccountUID == s.AccountUID &&
+			(p.AccountUID != "" || !slices.ContainsFunc(p.UIDs, func(uid string) bool { return d.namespaceUIDs[uid] != d.namespaceUIDs[l.UID] }))
+	})
+}
+
+// tenant returns the tenant label that a namespace had in the newest Subscription version of its statement.
+func (d directory) tenant(s *statement.Statement) string {
+	if s.AccountUID != "" || len(s.Lines) == 0 {
+		return ""
+	}
+	newest := slices.MaxFunc(s.Lines, func(a, b statement.Line) int { return cmp.Compare(a.VersionID, b.VersionID) })
+	return cmp.Or(d.versions[newest.VersionID], &bill.Version{}).Tenant
+}
+
+// customMeters returns those that the statement's lines name.
+func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom {
+	named := meter.Catalog{}
+	for i := range s.Lines {
+		for _, name := range append([]meter.Name{meter.Name(s.Lines[i].Meter)}, s.Lines[i].Meters...) {
+			if m, custom := catalog[name]; custom {
+				named[name] = m
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(named), func(a, b meter.Custom) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// drawnThrough returns what is booked against each prepaid credit for the statements through a month.
+func drawnThrough(ctx context.Context, snap *report.Snapshot, month bill.Period) (map[contract.CreditKey]money.Micros, error) {
+	type row struct {
+		contract.CreditKey
+
+		Amount money.Micros
+	}
+	drawn := map[contract.CreditKey]money.Micros{}
+	return drawn, postgres.Each(ctx, snap.Tx, snap.Query("the credits", sqlFile("credits_drawn"), pgx.NamedArgs{"to": month.To}), func(r *row) error {
+		drawn[r.CreditKey] = r.Amount
+		return nil
+	})
+}
+
+// balances returns the account's credits that the statement uses, or that are neither used up nor expired.
+func balances(s *statement.Statement, account *contract.Account, drawn map[contract.CreditKey]money.Micros) (all []statement.Balance, _ error) {
+	for _, c := range account.Credits {
+		granted, err := c.Micros()
+		if err != nil {
+			return nil, err
+		}
+		left := max(0, granted-drawn[contract.CreditKey{AccountUID: account.UID, ID: c.ID, Currency: c.Currency}])
+		used := slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Kind == statement.Prepaid && l.TermID == c.ID })
+		if c.Currency == s.Currency && (used || left > 0 && !c.EndsBefore(bill.MonthNamed(s.Period))) {
+			all = append(all, statement.Balance{ID: c.ID, Granted: bill.Micros(granted), Left: bill.Micros(left), From: c.From, Until: c.Until})
+		}
+	}
+	slices.SortFunc(all, func(a, b statement.Balance) int { return cmp.Compare(a.ID, b.ID) })
+	return all, nil
+}
+
+// addReasons adds those of the adjustments, and then describes the statements.
+// Adjustments never change and outlive retention, so a statement needs no copy of their reasons.
+func addReasons(ctx context.Context, snap *report.Snapshot, all []statement.Statement) error {
+	byID := map[string][]*statement.Line{}
+	for i := range all {
+		for j := range all[i].Lines {
+			// Only the ids that a close assigns have a colon. Their reasons repeat the kind.
+			if l := &all[i].Lines[j]; l.AdjustmentID != "" && !strings.Contains(string(l.AdjustmentID), ":") {
+				byID[string(l.AdjustmentID)] = append(byID[string(l.AdjustmentID)], l)
+			}
+		}
+	}
+	if len(byID) > 0 {
+		reasons, err := query[struct{ ID, Reason, Reverses string }](ctx, snap, "the reasons", sqlFile("reasons"), pgx.NamedArgs{"ids": slices.Collect(maps.Keys(byID))})
+		if err != nil {
+			return err
+		}
+		for _, r := range reasons {
+			for _, l := range byID[r.ID] {
+				l.Reason, l.Reverses = r.Reason, r.Reverses
+			}
+		}
+	}
+	for i := range all {
+		all[i].Describe()
+	}
+	return nil
+}

@@ -1,0 +1,206 @@
+package statements_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/provider-finops/provider-finops/internal/billing/pdf"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+func (f fixture) list(scope report.Scope, month string) (all []statement.Statement) {
+	f.t.Helper()
+	f.must(f.Store.Read(f.t.Context(), scope, func(s *report.Snapshot) (err error) {
+		all, err = statements.List(f.t.Context(), s, statements.Filter{Month: period(month)})
+		return err
+	}))
+	return all
+}
+
+// shown returns what a reader sees of the statements.
+func shown(all []statement.Statement) (text []string) {
+	for _, s := range all {
+		text = append(text, fmt.Sprintf("%s to %s", s.Number, s.Customer()))
+		for _, l := range s.Lines {
+			for _, r := range s.Rows(&l) {
+				if r.Quantity != "" {
+					r.Amount = fmt.Sprintf("%s %s × %s = %s", r.Quantity, l.Unit, r.UnitPrice, r.Amount)
+				}
+				text = append(text, l.Description+", "+r.Dates+": "+r.Amount)
+			}
+			text = append(text, l.Notes...)
+		}
+		for _, step := range s.Steps {
+			text = append(text, fmt.Sprintf("%s %s → %s", step.Kind, step.Amount, step.Subtotal))
+		}
+		for _, c := range s.Credits {
+			text = append(text, fmt.Sprintf("%s, %s: %s used, %s left", c.ID, c.Validity(), s.Used(c.ID), s.Money(c.Left)))
+		}
+	}
+	return text
+}
+
+func (f fixture) printed(all []statement.Statement) string {
+	f.t.Helper()
+	var document bytes.Buffer
+	f.must(pdf.Write(&document, all...))
+	return document.String()
+}
+
+func TestStatementDetails(t *testing.T) {
+	f := newFixture(t)
+	const meters = `[{"name": "cpuHour", "monthly": {"scope": "Account", "roundUpTo": "10", "included": "10",
+		"tiers": {"mode": "Graduated", "steps": [{"upTo": "20", "factorMilli": 1000}, {"factorMilli": 500}]}}}]`
+	acme := f.Account(account{Name: "acme", Terms: `"billTo": {"name": "Acme GmbH"}, "discounts": [{"id": "contract", "percent": "10", "meters": ["cpuHour"]}],
+		"minimum": {"amount": "400", "currency": "EUR"}, "credits": [{"id": "starter", "amount": "1000", "currency": "EUR", "until": "2027-06"},
+		{"id": "expired", "amount": "5", "currency": "EUR", "until": "2026-12"}, {"id": "dollars", "amount": "5", "currency": "USD"}]`})
+	usage := func(hour, quantity string, price, micros int64) charges {
+		return charges{Hour: at(hour), Meter: "cpuHour", Quantity: quantity, UnitPrice: price, Micros: micros}
+	}
+	a := f.member("acme-a", "acme", meters, usage("2027-01-10", "30", 10*unit, 300*unit))
+	f.member("acme-b", "acme", meters, usage("2027-01-10", "15", 10*unit, 150*unit))
+	f.adjust(credit("inc-1", "acme-a/app", "2027-01", -5*unit))
+
+	// 16 days and 10 hours are 1418400 of the 2629800 seconds of an average month.
+	f.CustomMeter(meter.Custom{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}, at("2027-01"))
+	solo := f.Subscription(subscription{
+		Namespace: "solo", Name: "plan", NamespaceLabels: billingtest.Tenant("globex"), ActivatedAt: at("2027-01-15T14"),
+		Fee: `{"tickAlignment": "MonthBoundary", "period": "1", "priceMicros": 100000000}`,
+	})
+	f.Charge(solo, charges{Hour: at("2027-01-15T14"), Quantity: "0", UnitPrice: 100 * unit}, charges{Hour: at("2027-01-31T23"), UnitPrice: 100 * unit, Micros: 53_935_660},
+		usage("2027-01-16", "100", 30_000, 3*unit), usage("2027-01-31", "200.5", 40_000, 8_020_000),
+		charges{Hour: at("2027-01-20"), Hours: 48, Meter: "storage/ssd", Quantity: "1000", ExactPrice: "136.5", Micros: 136_500})
+	// The price changes within this hour.
+	f.Run(t, "ALTER TABLE subscription_charges DISABLE TRIGGER ALL")
+	f.Charge(solo, charges{Hour: at("2027-01-20"), Meter: "cpuHour", Quantity: "30", Micros: 1_100_000, Details: `{"books": [
+		{"pricebookId": 1, "currency": "EUR", "unitPriceMicros": 30000, "quantity": "10"}, {"pricebookId": 2, "currency": "EUR", "unitPriceMicros": 40000, "quantity": "20"}]}`})
+	f.Run(t, "UPDATE subscription_charges SET unit_price_micros = NULL WHERE details IS NOT NULL")
+
+	q := closeRequest("2027-01", statements.Waivable...)
+	q.NumberPrefix = "INV"
+	closed := f.close(q).Statements
+	const pool = "45 core-hours used by 2 subscriptions together, rounded up to 50, 10 included.\nTier up to 20: 20 at 100% of the price.\n" +
+		"Tier above 20: 20 at 50% of the price.\nThat equals 30 at the full price: 300.00 instead of 450.00. This line is this subscription's part of the difference."
+	f.want(shown(closed), strings.Split(`INV-000001 to Acme GmbH
+CPU, 10 Jan 2027: 30 core-hours × 10.00 = 300.00
+Credit, Jan 2027: -5.00
+Outage (reference inc-1)
+Monthly terms: CPU, Jan 2027: -100.00
+`+pool+`
+CPU, 10 Jan 2027: 15 core-hours × 10.00 = 150.00
+Monthly terms: CPU, Jan 2027: -50.00
+`+pool+`
+Discount: contract, Jan 2027: -30.00
+10% of 300.00 for CPU.
+Shortfall to the monthly minimum, Jan 2027: 130.00
+Minimum of 400.00, less 270.00 charged for January 2027 after discounts.
+Prepaid credit: starter, Jan 2027: -400.00
+charge 450.00 → 450.00
+terms -150.00 → 300.00
+discount -30.00 → 270.00
+shortfall 130.00 → 400.00
+prepaid -400.00 → 0.00
+credit -5.00 → -5.00
+starter, until June 2027: 400.00 used, 600.00 left
+INV-000002 to globex
+CPU, 16–20 Jan 2027: 110 core-hours × 0.03 = 3.30
+CPU, 20–31 Jan 2027: 220.50 core-hours × 0.04 = 8.82
+Block storage (ssd), 20–21 Jan 2027: 48,000 GiB-hours × 0.0001365 = 6.55
+Subscription fee, 15–31 Jan 2027: 0.5394 month × 100.00 = 53.94
+Prorated for the time from 15 Jan 2027 14:00 to 1 Feb 2027 00:00 UTC. A month counts as 30.4375 days.
+charge 72.61 → 72.61`, "\n")...)
+	f.want(shown(f.list(report.Scope{Namespaces: []string{"acme-a"}}, "2027-01")))
+
+	// A late charge raises January's pool to 55, or 35 at the full price.
+	f.Charge(a, usage("2027-01-25", "10", 10*unit, 100*unit))
+	february := strings.Join(shown(f.close(closeRequest("2027-02", statements.Waivable...)).Statements), "\n")
+	for _, want := range []string{
+		"INV-000003", "For January 2027, and not billed before.", "starter, until June 2027: 400.00 used, 200.00 left",
+		"Discount: contract, Jan 2027: -5.00\n10% of 350.00 for CPU.\nThe amounts of January 2027 have changed. This is the difference from the -30.00 billed before.",
+	} {
+		if !strings.Contains(february, want) {
+			t.Errorf("February lacks %q:\n%s", want, february)
+		}
+	}
+
+	var restore strings.Builder
+	for _, table := range []string{"billing_periods", "statements", "statement_lines"} {
+		f.Run(t, fmt.Sprintf("ALTER TABLE %[1]s DISABLE TRIGGER ALL; CREATE TABLE saved_%[1]s AS TABLE %[1]s", table))
+		fmt.Fprintf(&restore, "DELETE FROM %[1]s; INSERT INTO %[1]s TABLE saved_%[1]s;", table)
+	}
+	wantFound := func(sql string, want ...string) {
+		t.Helper()
+		f.want(f.differences())
+		f.Run(t, sql)
+		got := strings.Join(f.differences(), "\n")
+		for _, each := range want {
+			if !strings.Contains(got, each) {
+				t.Errorf("got %q, want %q", got, each)
+			}
+		}
+		f.Run(t, restore.String())
+	}
+	wantFound(`UPDATE billing_periods SET number_prefix = 'X' WHERE period = '2027-02-01Z';
+		UPDATE statements SET details = jsonb_set(details, '{credits,0,leftMicros}', '"1"') WHERE serial = 1;
+		UPDATE statements SET details = jsonb_set(details, '{credits,0,grantedMicros}', '"2"') WHERE serial = 3;
+		UPDATE statement_lines SET quantity = 31 WHERE serial = 1 AND line = 1;
+		UPDATE statement_lines SET details = jsonb_set(details, '{terms,included}', '"0"') WHERE serial = 1 AND line = 3;
+		UPDATE statement_lines SET details = jsonb_set(details, '{percent}', '"11"') WHERE serial = 1 AND line = 6;
+		UPDATE statement_lines SET details = details #- '{prices,0}' WHERE serial = 2 AND line = 1;
+		UPDATE statement_lines SET service_from = '2027-01-01Z' WHERE serial = 2 AND line = 3`,
+		"expected number X-000003", "1 micros left of credit starter; the adjustments leave 600000000", "2 micros granted as credit starter",
+		"INV-000001 has line 1 with the details", "INV-000001 has line 3 with", "INV-000001 has line 6 with", "its prices add up to 8820000", "INV-000002 has line 3 with")
+
+	// Nothing that can change reaches an issued statement.
+	acme.Terms = `"billTo": {"name": "Renamed"}`
+	f.Account(acme)
+	f.CustomMeter(meter.Custom{Name: "storage", Title: "Renamed", Unit: "TiB"}, at("2027-03"))
+	solo.NamespaceLabels = billingtest.Tenant("renamed")
+	f.Subscription(solo)
+	f.Run(t, "DELETE FROM subscription_charges")
+	if stored := f.list(report.Scope{}, "2027-01"); f.printed(stored) != f.printed(closed) {
+		t.Errorf("the PDF has changed:\n%s", strings.Join(shown(stored), "\n"))
+	}
+	wantFound("UPDATE statement_lines SET quantity = 31 WHERE serial = 1 AND line = 1", "31 × 10, which is not 300000000 micros")
+}
+
+func TestIssuerAndPrefixCarryOver(t *testing.T) {
+	f := newFixture(t)
+	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1}, charges{Hour: at("2027-02-10"), Micros: 1}, charges{Hour: at("2027-03-10"), Micros: 1})
+	first, second, third := closeRequest("2027-01"), closeRequest("2027-02"), closeRequest("2027-03")
+	first.Issuer, first.NumberPrefix, first.IssuerDetails = "Platform", "2027/", statement.IssuerDetails{Address: []string{"Street", "Town"}, Email: "a@example.com", TaxID: "DE1"}
+	second.IssuerDetails.TaxID = "税"
+	third.NumberPrefix, third.IssuerDetails = statements.None, statement.IssuerDetails{Address: []string{statements.None}, TaxID: statements.None}
+
+	var got []string
+	for _, q := range []statements.CloseRequest{first, second, third} {
+		q.DryRun = true
+		got = append(got, reasons(f.close(q).Warnings)...)
+		q.DryRun = false
+		f.close(q)
+	}
+	for _, month := range []string{"2027-01", "2027-02", "2027-03"} {
+		s := f.list(report.Scope{}, month)[0]
+		got = append(got, fmt.Sprintf("%s %s %v", s.Number, s.Issuer, s.IssuerDetails))
+	}
+	f.want(got, "TextNotPrintable a", "2027/000001 Platform {[Street Town] a@example.com DE1}", "2027/000002 Platform {[Street Town] a@example.com 税}",
+		"default-000003 Platform {[] a@example.com }")
+	f.want(f.differences())
+
+	invalid := closeRequest("2027-04")
+	invalid.NumberPrefix, invalid.IssuerDetails = "../x", statement.IssuerDetails{Address: []string{"a\nb"}, Email: "Name <a@example.com>", TaxID: " "}
+	err := invalid.Validate()
+	for _, flag := range []string{"--number-prefix", "--issuer-address", "--issuer-email", "--issuer-tax-id"} {
+		if _, ok := errors.AsType[*bill.InputError](err); !ok || !strings.Contains(err.Error(), flag) {
+			t.Errorf("got %v, want an error for %s", err, flag)
+		}
+	}
+}

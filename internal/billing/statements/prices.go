@@ -1,0 +1,155 @@
+package statements
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A chargeKey identifies the line of a close that bills some charges.
+type chargeKey struct {
+	uid, period, currency string
+	source                meter.Name
+}
+
+// A priceList holds the quantities and unit prices of the charges that a close bills.
+type priceList struct {
+	prices map[chargeKey][]statement.Price // With the hours of the charges, and fees in whole periods.
+	fees   map[string]fee                  // By Subscription uid.
+}
+
+type fee struct {
+	tick.Terms
+	tick.ActivePeriod
+}
+
+// readPrices needs charges from a [report.ChargeReader] that is Priced.
+func readPrices(ctx context.Context, snap *report.Snapshot, charges []chargeSum, assumedCurrency string) (priceList, error) {
+	charges, err := report.ChargeReader{Snapshot: snap, Priced: true}.SplitPrices(ctx, charges)
+	if err != nil {
+		return priceList{}, err
+	}
+	list := priceList{prices: make(map[chargeKey][]statement.Price, len(charges))}
+	for i := range charges {
+		c := &charges[i]
+		if c.Amount == 0 && c.Quantity.Sign() == 0 && c.Meter != meter.Subscription {
+			continue
+		}
+		l := c.Line(assumedCurrency)
+		key := chargeKey{l.UID, l.Period, l.Currency, l.Meter}
+		list.prices[key] = addPrice(list.prices[key], c)
+	}
+	list.fees, err = readFees(ctx, snap)
+	return list, err
+}
+
+func addPrice(prices []statement.Price, c *chargeSum) []statement.Price {
+	added := statement.Price{From: c.First, To: c.Last.Add(hour.Length), Quantity: c.Quantity, Exact: bill.Micros(c.Amount)}
+	if c.HasPrice {
+		added.UnitPrice = new(c.UnitPrice.Mul(decimal.FromMicros(1)))
+	}
+	i := slices.IndexFunc(prices, func(p statement.Price) bool { return comparePrices(p, added) == 0 })
+	if i < 0 {
+		return append(prices, added)
+	}
+	p := &prices[i]
+	p.From, p.To, p.Quantity, p.Exact = earliest(p.From, added.From), latest(p.To, added.To), p.Quantity.Add(added.Quantity), p.Exact+added.Exact
+	return prices
+}
+
+// comparePrices orders by unit price, an unknown one first.
+func comparePrices(a, b statement.Price) int {
+	unknown := decimal.FromInt(-1)
+	return cmp.Or(a.UnitPrice, &unknown).Cmp(*cmp.Or(b.UnitPrice, &unknown))
+}
+
+func earliest(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}, time.Time.Compare) }
+func latest(a, b time.Time) time.Time   { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
+
+// readFees omits a fee that is invalid, because it is not charged.
+func readFees(ctx context.Context, snap *report.Snapshot) (map[string]fee, error) {
+	type row struct {
+		tick.ActivePeriod
+
+		UID, Fee string
+	}
+	fees, parsed := map[string]fee{}, map[string]tick.Terms{}
+	return fees, postgres.Each(ctx, snap.Tx, snap.Query("the fees", sqlFile("fees"), nil), func(r *row) error {
+		terms, seen := parsed[r.Fee]
+		if spec := new(v1alpha1.SubscriptionFee); !seen && json.Unmarshal([]byte(r.Fee), spec) == nil {
+			terms, _ = objects.FeeTerms(spec)
+			parsed[r.Fee] = terms
+		}
+		if terms.PriceMicros > 0 {
+			fees[r.UID] = fee{terms, r.ActivePeriod}
+		}
+		return nil
+	})
+}
+
+// details returns those of a line of kind Charge.
+func (list priceList) details(currency string, l *statement.Line) statement.LineDetails {
+	d := statement.LineDetails{Prices: slices.Clone(list.prices[chargeKey{l.UID, l.Period, currency, l.Source()}])}
+	slices.SortFunc(d.Prices, func(a, b statement.Price) int {
+		return cmp.Or(a.From.Compare(b.From), a.To.Compare(b.To), comparePrices(a, b))
+	})
+	if l.Source() != meter.Subscription {
+		return d
+	}
+	// A fee has a row in every hour, even if no period ends in it.
+	d.Prices = slices.DeleteFunc(d.Prices, func(p statement.Price) bool { return p.Exact == 0 })
+	f, known := list.fees[l.UID]
+	for i := range d.Prices {
+		p := &d.Prices[i]
+		if p.UnitPrice != nil && p.UnitPrice.Sign() > 0 {
+			periods := new(big.Rat).Quo(decimal.FromMicros(int64(p.Exact)).Rat(), p.UnitPrice.Rat())
+			if paid := decimal.FromBig(charge.DecimalQuantity(periods), -charge.QuantityDigits); paid.Cmp(p.Quantity) < 0 {
+				p.Quantity, d.Proration = paid, f.proration()
+			}
+		}
+		if known {
+			d.FeePeriod = f.Period.String()
+			p.From, p.To = f.paidFor(p.From, p.To)
+		}
+	}
+	return d
+}
+
+func (f fee) proration() statement.Proration {
+	if f.Period.Alignment() == tick.MonthBoundary && !f.Exact {
+		return statement.ByAverageMonth
+	}
+	return statement.ByLength
+}
+
+// paidFor returns the time that the fee pays for whose periods end in (from, to].
+func (f fee) paidFor(from, to time.Time) (start, end time.Time) {
+	schedule := f.Apply(f.ActivePeriod)
+	before, through := schedule.Ticks(from), schedule.Ticks(to)
+	start, end = f.ActivatedAt.Truncate(time.Second), schedule.Boundary(max(through, 1))
+	if before > 0 {
+		start = schedule.Boundary(before)
+	}
+	if f.Ended() {
+		end = earliest(end, schedule.PaidUntil())
+	}
+	if through == before || !start.Before(end) { // The charges do not follow from the recorded terms.
+		return from, to
+	}
+	return start, end
+}

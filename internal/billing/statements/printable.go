@@ -1,0 +1,40 @@
+package statements
+
+import (
+	"fmt"
+
+	"github.com/provider-finops/provider-finops/internal/billing/pdf"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// ReasonTextNotPrintable is a warning: statements have text that a PDF cannot show.
+const ReasonTextNotPrintable = "TextNotPrintable"
+
+// checkPrintable warns once per text, because all statements may have the same.
+func (d *draft) checkPrintable() {
+	type found struct {
+		*pdf.TextError
+
+		addressee  string
+		statements int
+	}
+	var all []*found
+	byText := map[string]*found{}
+	for i := range d.statements {
+		for _, e := range pdf.Check(&d.statements[i]) {
+			if byText[e.Text] == nil {
+				byText[e.Text] = &found{TextError: e, addressee: d.statements[i].Addressee()}
+				all = append(all, byText[e.Text])
+			}
+			byText[e.Text].statements++
+		}
+	}
+	for _, f := range all {
+		affected := "This statement"
+		if f.statements > 1 {
+			affected = fmt.Sprintf("This statement and %d more", f.statements-1)
+		}
+		d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonTextNotPrintable, Subject: f.addressee, Message: fmt.Sprintf(
+			"%s will have no PDF, only the other formats: %s. A closed month cannot be changed, so change the text before the close.", affected, f.Problem())})
+	}
+}

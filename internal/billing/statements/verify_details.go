@@ -1,0 +1,115 @@
+package statements
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+func (c closeCheck) detailed() bool { return c.FormatVersion >= statement.DetailedFormat }
+
+// checkDetails compares the quantities and prices with their lines and charges, and the credit
+// left with the adjustments. charges and dropped are the results of readCharges.
+func (c closeCheck) checkDetails(ctx context.Context, snap *report.Snapshot, charges []chargeSum, dropped func(statement.LineKey) bool) error {
+	if !c.detailed() {
+		return nil
+	}
+	prices, err := readPrices(ctx, snap, charges, c.AssumedCurrency)
+	if err != nil {
+		return err
+	}
+	drawn, err := drawnThrough(ctx, snap, c.month)
+	for i := range c.stored {
+		s := &c.stored[i]
+		for j := range s.Lines {
+			if l := &s.Lines[j]; l.Kind == statement.Charge && (c.uid == "" || l.UID == c.uid) {
+				c.checkPrices(s, l, prices, dropped(l.LineKey))
+			}
+		}
+		for _, b := range s.Credits {
+			if left := max(0, b.Granted-bill.Micros(drawn[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}])); err == nil && left != b.Left {
+				c.reportf("%s shows %d micros left of credit %s; the adjustments leave %d", s.Number, b.Left, b.ID, left)
+			}
+		}
+	}
+	return err
+}
+
+func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list priceList, dropped bool) {
+	var sum bill.Micros
+	for _, p := range l.Prices {
+		if sum += p.Exact; dropped && !multiplies(p) {
+			c.reportf("%s has line %d with %s × %s, which is not %d micros", s.Number, l.Position, p.Quantity, p.UnitPrice, p.Exact)
+		}
+	}
+	if sum != l.Exact {
+		c.reportf("%s has line %d of %d micros, but its prices add up to %d", s.Number, l.Position, l.Exact, sum)
+	}
+	if dropped {
+		return
+	}
+	want := list.details(s.Currency, l)
+	if l.Source() == meter.Subscription && len(want.Prices) == len(l.Prices) && list.fees[l.UID].Ended() {
+		// A deactivation that was recorded after the close can have an earlier date.
+		for i, p := range l.Prices {
+			if p.To.After(want.Prices[i].To) && !p.To.After(bill.MonthNamed(l.Period).To) {
+				want.Prices[i].To = p.To
+			}
+		}
+	}
+	c.compareDetails(s, l, want)
+}
+
+// multiplies reports whether quantity times price gives the amount. Each hour's amount was
+// rounded down to a micro, and its quantity to 12 places.
+func multiplies(p statement.Price) bool {
+	if p.UnitPrice == nil {
+		return true
+	}
+	const hours = 31 * 24
+	micro := decimal.FromMicros(1)
+	tolerance := micro.Add(p.UnitPrice.Mul(micro).Mul(micro)).Mul(decimal.FromInt(2 * hours))
+	product, amount := p.Quantity.Mul(*p.UnitPrice), decimal.FromMicros(int64(p.Exact))
+	return product.Sub(amount).Cmp(tolerance) <= 0 && amount.Sub(product).Cmp(tolerance) <= 0
+}
+
+// checkContractDetails compares the details of the contract lines of one month with its settlement.
+func (c closeCheck) checkContractDetails(d directory, result settlement.ContractResult) {
+	explained, period, id := result.Explain(), result.Record.Period.String(), statement.Optional(statement.ContractID(c.month))
+	granted := map[contract.CreditKey]bill.Micros{}
+	for _, a := range result.Record.Accounts {
+		for _, credit := range a.Credits {
+			micros, _ := credit.Micros() // The close has checked it.
+			granted[contract.CreditKey{AccountUID: a.UID, ID: credit.ID, Currency: credit.Currency}] = bill.Micros(micros)
+		}
+	}
+	for i := range c.stored {
+		s := &c.stored[i]
+		for j := range s.Lines {
+			// With --subscription, the other Subscriptions of an account were not read.
+			if l := &s.Lines[j]; l.AdjustmentID == id && l.Period == period && (c.uid == "" || l.UID == c.uid && s.AccountUID == "") {
+				c.compareDetails(s, l, d.contractDetails(explained, s, l))
+			}
+		}
+		for _, b := range s.Credits {
+			if want, recorded := granted[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}]; recorded && period == s.Period && want != b.Granted {
+				c.reportf("%s shows %d micros granted as credit %s; the account had %d", s.Number, b.Granted, b.ID, want)
+			}
+		}
+	}
+}
+
+func (c closeCheck) compareDetails(s *statement.Statement, l *statement.Line, want statement.LineDetails) {
+	shown, _ := json.Marshal(l.LineDetails) //nolint:errchkjson // They were decoded from JSON.
+	recorded, _ := json.Marshal(want)       //nolint:errchkjson // As above.
+	if string(shown) != string(recorded) {
+		c.reportf("%s has line %d with the details %s; the records give %s", s.Number, l.Position, shown, recorded)
+	}
+}

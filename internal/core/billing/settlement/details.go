@@ -1,0 +1,101 @@
+package settlement
+
+import (
+	"cmp"
+	"math/big"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// A stepKey identifies the lines of a month that one statement line adds up.
+type stepKey struct {
+	kind     statement.Kind
+	payer    string // The uid of the account or, for monthly terms, of the Subscription.
+	source   meter.Name
+	termID   string
+	currency string
+}
+
+// An Explanation gives the details of the statement lines that follow from one month's contracts.
+type Explanation struct {
+	accounts map[string]*contract.Account
+	pools    map[stepKey]*Pool
+	due      map[stepKey]money.Micros
+	bases    map[stepKey]money.Micros // What a discount reduces, or a shortfall adds to.
+}
+
+// Explain indexes the result.
+func (r ContractResult) Explain() Explanation {
+	e := Explanation{accounts: map[string]*contract.Account{}, pools: map[stepKey]*Pool{}, due: map[stepKey]money.Micros{}, bases: map[stepKey]money.Micros{}}
+	for i := range r.Pools {
+		p := &r.Pools[i]
+		for _, uid := range p.UIDs {
+			e.pools[stepKey{kind: statement.Terms, payer: uid, source: p.Meter, currency: p.Currency}] = p
+		}
+	}
+	for _, l := range r.Due {
+		key := stepKey{kind: l.Kind, payer: l.AccountUID, termID: l.TermID, currency: l.Currency}
+		if l.Kind == statement.Terms {
+			key.payer, key.source = l.UID, l.Meter
+		}
+		e.due[key] += l.Amount
+		if l.Kind == statement.Discount {
+			e.bases[stepKey{kind: statement.Shortfall, payer: l.AccountUID, currency: l.Currency}] += l.Amount
+		}
+	}
+	for i := range r.Record.Accounts {
+		a := &r.Record.Accounts[i]
+		e.accounts[a.UID] = a
+		for _, l := range r.Owed[a.UID] {
+			e.bases[stepKey{kind: statement.Shortfall, payer: a.UID, currency: l.Currency}] += l.Amount
+			if d := a.Discount(l.Meter); d != nil {
+				e.bases[stepKey{kind: statement.Discount, payer: a.UID, termID: d.ID, currency: l.Currency}] += l.Amount
+			}
+		}
+	}
+	return e
+}
+
+// Details explains a contract line of the month on the statement s. shown reports whether the
+// readers of s may see the figures of a pool of several Subscriptions.
+func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown func(*Pool) bool) statement.LineDetails {
+	key := stepKey{kind: l.Kind, payer: s.AccountUID, termID: l.TermID, currency: s.Currency}
+	if l.Kind == statement.Terms {
+		key.payer, key.source = l.UID, l.Source()
+	}
+	d := statement.LineDetails{Earlier: bill.Micros(e.due[key]) - l.Exact}
+	account := cmp.Or(e.accounts[s.AccountUID], &contract.Account{})
+	discount := slices.IndexFunc(account.Discounts, func(d contract.Discount) bool { return d.ID == l.TermID })
+	switch pool := e.pools[key]; {
+	case pool != nil && (len(pool.UIDs) == 1 || shown(pool)):
+		d.Terms = pool.details()
+	case l.Kind == statement.Discount && discount >= 0:
+		d.Percent, d.Meters, d.Base = account.Discounts[discount].Percent, account.Discounts[discount].Meters, bill.Micros(e.bases[key])
+	case l.Kind == statement.Shortfall && account.Minimum != nil:
+		minimum, _ := account.Minimum.Micros() // Settle has checked it.
+		d.Minimum, d.Base = bill.Micros(minimum), bill.Micros(e.bases[key])
+	}
+	return d
+}
+
+func (p *Pool) details() *statement.MonthlyTerms {
+	t := &statement.MonthlyTerms{Quantity: p.Quantity, Charged: bill.Micros(p.Charged), Included: p.Terms.Included, Payable: p.Weighted}
+	due := new(big.Rat).Quo(p.Weighted.Mul(decimal.FromInt(int64(p.Charged))).Rat(), p.Quantity.Rat())
+	if micros, err := money.Floor(due); err == nil {
+		t.Due = bill.Micros(micros)
+	}
+	if len(p.UIDs) > 1 {
+		t.Pooled = len(p.UIDs)
+	}
+	if !p.Rounded.Equal(p.Quantity) {
+		t.Rounded = p.Rounded
+	}
+	t.Tiers = p.Terms.Tiers.Reached(p.Billable)
+	return t
+}

@@ -1,0 +1,230 @@
+package statement
+
+import (
+	"cmp"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+var stepTitles = map[Kind]string{
+	Charge: "Fees and usage", Correction: "Corrections", Rerate: "Price corrections", Terms: "Monthly terms", Idle: "Shares of idle capacity",
+	Discount: "Discounts", Shortfall: "Shortfall to the monthly minimum", Prepaid: "Paid from prepaid credit", Credit: "Credits",
+}
+
+// Describe sets the steps, and the description, unit and notes of each line. They follow from
+// the other fields, and are not stored.
+func (s *Statement) Describe() {
+	sums := make([]*big.Rat, len(steps))
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		l.Description, l.Unit = s.description(l), s.unit(l)
+		l.Notes = s.notes(l)
+		if step := l.Kind.Step(); step >= 0 {
+			amount := parseAmount(l.Amount)
+			sums[step] = amount.Add(amount, cmp.Or(sums[step], new(big.Rat)))
+		}
+	}
+	s.Steps = nil
+	subtotal := new(big.Rat)
+	for i, sum := range sums {
+		if sum != nil {
+			s.Steps = append(s.Steps, Step{Kind: steps[i], Description: stepTitles[steps[i]], Amount: s.format(sum), Subtotal: s.format(subtotal.Add(subtotal, sum))})
+		}
+	}
+}
+
+// AsIssued removes the reasons and descriptions from the statements that were issued without
+// details, so that their tables, JSON and YAML stay the same bytes.
+func AsIssued(all []Statement) {
+	for i := range all {
+		s := &all[i]
+		if s.Detailed {
+			continue
+		}
+		s.Steps = nil
+		for j := range s.Lines {
+			l := &s.Lines[j]
+			l.Reason, l.Reverses, l.Description, l.Unit, l.Notes = "", "", "", "", nil
+		}
+	}
+}
+
+// Customer returns the name to which the statement is addressed.
+func (s *Statement) Customer() string {
+	return cmp.Or(cmp.Or(s.BillTo, &BillTo{}).Name, s.Tenant, s.Addressee())
+}
+
+// Used returns what the statement takes from a prepaid credit, in currency units.
+func (s *Statement) Used(creditID string) string {
+	used := new(big.Rat)
+	for i := range s.Lines {
+		if l := &s.Lines[i]; l.Kind == Prepaid && l.TermID == creditID {
+			used.Sub(used, parseAmount(l.Amount))
+		}
+	}
+	return s.format(used)
+}
+
+// Validity returns the months that the credit can pay, such as "until June 2027".
+func (b Balance) Validity() string {
+	switch {
+	case b.From != "" && b.Until != "":
+		return MonthName(b.From) + " to " + MonthName(b.Until)
+	case b.From != "":
+		return "from " + MonthName(b.From)
+	case b.Until != "":
+		return "until " + MonthName(b.Until)
+	}
+	return "no expiry"
+}
+
+func (s *Statement) meter(source meter.Name) meter.Definition {
+	if i := slices.IndexFunc(s.CustomMeters, func(m meter.Custom) bool { return m.Name == source.Meter() }); i >= 0 {
+		return meter.Catalog{source.Meter(): s.CustomMeters[i]}.Lookup(source)
+	}
+	return meter.Lookup(source)
+}
+
+func (s *Statement) title(source meter.Name) string {
+	if source == meter.Subscription {
+		return "Subscription fee"
+	}
+	title := cmp.Or(s.meter(source).Title, string(source.Meter()))
+	if source.Class() != "" {
+		title += " (" + source.Class() + ")"
+	}
+	return title
+}
+
+func (s *Statement) description(l *Line) string {
+	switch l.Kind {
+	case Charge:
+		return s.title(l.Source())
+	case Credit:
+		return "Credit"
+	case Correction:
+		return "Correction"
+	case Rerate:
+		return "Price correction: " + s.title(l.Source())
+	case Idle:
+		return "Share of idle capacity: " + s.title(l.Source())
+	case Terms:
+		return "Monthly terms: " + s.title(l.Source())
+	case Discount:
+		return "Discount: " + l.TermID
+	case Shortfall:
+		return stepTitles[Shortfall]
+	case Prepaid:
+		return "Prepaid credit: " + l.TermID
+	}
+	return string(l.Kind)
+}
+
+var periodUnits = map[string]string{"mo": "month", "d": "day", "h": "hour", "m": "minute", "s": "second"}
+
+func (s *Statement) unit(l *Line) string {
+	if len(l.Prices) == 0 && l.Terms == nil {
+		return ""
+	}
+	if l.Source() != meter.Subscription {
+		return s.meter(l.Source()).DisplayUnit
+	}
+	count := strings.TrimRight(l.FeePeriod, "modhs")
+	unit := periodUnits[l.FeePeriod[len(count):]]
+	switch {
+	case unit == "":
+		return ""
+	case count != "1":
+		return "× " + count + " " + unit + "s"
+	case slices.ContainsFunc(l.Prices, func(p Price) bool { return p.Quantity.Cmp(decimal.FromInt(1)) > 0 }):
+		return unit + "s"
+	}
+	return unit
+}
+
+func (s *Statement) notes(l *Line) (notes []string) {
+	month := MonthName(l.Period)
+	if l.Reason != "" {
+		reference := "reference " + string(l.AdjustmentID)
+		if l.Reverses != "" {
+			reference += ", reverses " + l.Reverses
+		}
+		notes = append(notes, l.Reason+" ("+reference+")")
+	}
+	switch {
+	case l.Kind == Charge && l.Period != s.Period:
+		notes = append(notes, "For "+month+", and not billed before.")
+	case l.Terms != nil:
+		notes = append(notes, s.termsNotes(l)...)
+	case l.Percent.Sign() != 0:
+		notes = append(notes, s.discountNote(l))
+	case l.Minimum != 0 && l.Base >= l.Minimum:
+		notes = append(notes, fmt.Sprintf("The minimum of %s for %s is now reached.", s.Money(l.Minimum), month))
+	case l.Minimum != 0:
+		notes = append(notes, fmt.Sprintf("Minimum of %s, less %s charged for %s after discounts.", s.Money(l.Minimum), s.Money(l.Base), month))
+	}
+	if l.Proration != "" && len(l.Prices) > 0 {
+		notes = append(notes, prorationNote(l))
+	}
+	if l.Earlier != 0 {
+		notes = append(notes, fmt.Sprintf("The amounts of %s have changed. This is the difference from the %s billed before.", month, s.Money(l.Earlier)))
+	}
+	return notes
+}
+
+func prorationNote(l *Line) string {
+	const layout = "2 Jan 2006 15:04"
+	note := fmt.Sprintf("Prorated for the time from %s to %s UTC.", l.Prices[0].From.UTC().Format(layout), l.Prices[len(l.Prices)-1].To.UTC().Format(layout))
+	if l.Proration == ByAverageMonth {
+		note += " A month counts as 30.4375 days."
+	}
+	return note
+}
+
+func (s *Statement) discountNote(l *Line) string {
+	note := fmt.Sprintf("%s%% of %s", l.Percent, s.Money(l.Base))
+	if len(l.Meters) == 0 {
+		return note + "."
+	}
+	titles := make([]string, len(l.Meters))
+	for i, m := range l.Meters {
+		titles[i] = s.title(m)
+	}
+	return note + " for " + strings.Join(titles, ", ") + "."
+}
+
+func (s *Statement) termsNotes(l *Line) []string {
+	t := l.Terms
+	number := func(q decimal.Decimal) string { return s.quantity(q, nil) }
+	used := strings.TrimSpace(number(t.Quantity)+" "+l.Unit) + " used"
+	if t.Pooled > 0 {
+		used += fmt.Sprintf(" by %d subscriptions together", t.Pooled)
+	}
+	if t.Rounded.Sign() != 0 {
+		used += ", rounded up to " + number(t.Rounded)
+	}
+	if t.Included.Sign() != 0 {
+		used += ", " + number(t.Included) + " included"
+	}
+	notes := []string{used + "."}
+	for _, tier := range t.Tiers {
+		name := "Tier"
+		if tier.Above.Sign() != 0 {
+			name += " above " + number(tier.Above)
+		}
+		if tier.UpTo.Sign() != 0 {
+			name += " up to " + number(tier.UpTo)
+		}
+		notes = append(notes, fmt.Sprintf("%s: %s at %s%% of the price.", name, number(tier.Quantity), tier.Percent))
+	}
+	result := fmt.Sprintf("That equals %s at the full price: %s instead of %s.", number(t.Payable), s.Money(t.Due), s.Money(t.Charged))
+	if t.Pooled > 0 {
+		result += " This line is this subscription's part of the difference."
+	}
+	return append(notes, result)
+}

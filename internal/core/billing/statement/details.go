@@ -1,0 +1,106 @@
+package statement
+
+import (
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// IssuerDetails are printed below the issuer's name.
+type IssuerDetails struct {
+	Address []string `json:"address,omitempty"`
+	Email   string   `json:"email,omitempty"`
+	TaxID   string   `json:"taxId,omitempty"`
+}
+
+// Details are what a close stores about a statement besides its amounts. Statements before
+// [DetailedFormat] have none.
+type Details struct {
+	Tenant       string         `json:"tenant,omitempty"`       // The tenant label of a namespace.
+	CustomMeters []meter.Custom `json:"customMeters,omitempty"` // Those of the lines, by name.
+	Credits      []Balance      `json:"credits,omitempty"`      // The prepaid credits of a BillingAccount.
+}
+
+// A Balance is the state of a prepaid credit after a statement.
+type Balance struct {
+	ID      string      `json:"id"`
+	Granted bill.Micros `json:"grantedMicros"`
+	Left    bill.Micros `json:"leftMicros"`
+	From    string      `json:"from,omitempty"`  // The first month that it can pay.
+	Until   string      `json:"until,omitempty"` // The last one.
+}
+
+// LineDetails explain the amount of a line. Which fields are set depends on its kind.
+// Statements before [DetailedFormat] have none.
+type LineDetails struct {
+	// Prices are the parts of a charge, one per unit price, oldest first. They add up to the line.
+	Prices []Price `json:"prices,omitempty"`
+
+	FeePeriod string    `json:"feePeriod,omitempty"` // What a fee's price pays for, such as 1mo, 7d or 90m.
+	Proration Proration `json:"proration,omitempty"` // Set if a fee includes part of a period.
+
+	Terms *MonthlyTerms `json:"terms,omitempty"`
+
+	// A discount takes Percent off Base, the month's amounts of Meters or, without any, all.
+	// A shortfall raises Base to Minimum.
+	Percent decimal.Decimal `json:"percent,omitzero"`
+	Meters  []meter.Name    `json:"meters,omitempty"`
+	Base    bill.Micros     `json:"baseMicros,omitempty"`
+	Minimum bill.Micros     `json:"minimumMicros,omitempty"`
+
+	// Earlier is what was booked before for the same month and contract step. The line is the difference.
+	Earlier bill.Micros `json:"earlierMicros,omitempty"`
+}
+
+// A Price is the quantity that was charged at one unit price.
+type Price struct {
+	From time.Time `json:"from"` // The start of the service.
+	To   time.Time `json:"to"`   // Its end, exclusive.
+
+	// Quantity is in the line's unit. A prorated fee has a fraction of its period.
+	Quantity  decimal.Decimal  `json:"quantity"`
+	UnitPrice *decimal.Decimal `json:"unitPrice"` // In currency units, with any margin. Nil if it was not recorded.
+	Exact     bill.Micros      `json:"exactMicros"`
+}
+
+// A Proration is the way in which part of a fee's period is priced.
+type Proration string
+
+// The prorations.
+const (
+	ByLength       Proration = "Length"       // By the real length of the period.
+	ByAverageMonth Proration = "AverageMonth" // By a month of 30.4375 days.
+)
+
+// MonthlyTerms show how an Offering's monthly terms turned a quantity into the one that is paid for.
+type MonthlyTerms struct {
+	// Pooled is the number of Subscriptions that share the terms, if there are several. The
+	// figures are then those of all, and the line is one Subscription's part.
+	Pooled int `json:"pooled,omitempty"`
+
+	Quantity decimal.Decimal `json:"quantity"`
+	Charged  bill.Micros     `json:"chargedMicros"`    // For Quantity, before the terms.
+	Rounded  decimal.Decimal `json:"rounded,omitzero"` // Set if Quantity was rounded up.
+	Included decimal.Decimal `json:"included,omitzero"`
+	Tiers    []Tier          `json:"tiers,omitempty"` // Those that were reached.
+	Payable  decimal.Decimal `json:"payable"`         // The quantity whose full price is due.
+	Due      bill.Micros     `json:"dueMicros"`       // For Payable.
+}
+
+// A Tier is a part of a quantity that costs a percentage of the unit price.
+type Tier struct {
+	Above    decimal.Decimal `json:"above,omitzero"`
+	UpTo     decimal.Decimal `json:"upTo,omitzero"` // Zero in the last tier.
+	Quantity decimal.Decimal `json:"quantity"`
+	Percent  decimal.Decimal `json:"percent"`
+}
+
+// A Step is the sum of a statement's rounded lines of one kind.
+type Step struct {
+	Kind        Kind   `json:"kind"`
+	Description string `json:"description"`
+	Amount      string `json:"amount"`   // In currency units.
+	Subtotal    string `json:"subtotal"` // Of this step and those before it.
+}
