@@ -6,7 +6,7 @@ func pricingMutants() []mutant {
 	return []mutant{
 		{
 			name: "an allocation without a recorded request is free",
-			file: sqlDir + "/usage.sql",
+			file: sqlDir + "/billable_sums.sql",
 			old:  "coalesce(cpu.requested, cpu.used)",
 			new:  "coalesce(cpu.requested, 0)",
 			pkg:  run,
@@ -14,7 +14,7 @@ func pricingMutants() []mutant {
 		},
 		{
 			name: "a CPU request counts for the whole hour instead of the run time",
-			file: sqlDir + "/usage.sql",
+			file: sqlDir + "/billable_rows.sql",
 			old:  "cpu_core_request_avg * (whole * weight)",
 			new:  "cpu_core_request_avg * (3600 * weight)",
 			pkg:  run,

@@ -53,7 +53,7 @@ func sqlMutants() []mutant {
 		},
 		{
 			name: "the CPU window average is prorated twice in billed usage",
-			file: sqlDir + "/usage.sql",
+			file: sqlDir + "/billable_rows.sql",
 			old:  "THEN 3600 ELSE whole END",
 			new:  "THEN whole ELSE whole END",
 			pkg:  postgresDir,

@@ -198,6 +198,12 @@ func TestFleet(t *testing.T) {
 		}
 	})
 
+	t.Run("workloads", func(t *testing.T) {
+		usDB.Workloads("shop", billingtest.At("2027-05-20"))
+		wantText(t, "\nus-1,shop,EUR,8.000000\nus-1,shop-jobs,EUR,4.000000\nus-1,shop-pay,EUR,9.000000\n",
+			run(0, "bill --fleet -n shop --period 2027-05 --by cluster,usage-namespace -o csv"))
+	})
+
 	// A charge of 10 with a discount of 10% is 3 short of the minimum.
 	t.Run("the export of an account that one cluster has", func(t *testing.T) {
 		db := billingtest.AddCluster(t, us.db, "us-3", "e")

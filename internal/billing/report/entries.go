@@ -54,6 +54,8 @@ func (q Query) CheckForecast(now time.Time) error {
 		return bill.Invalidf("only the current month, %s, has a forecast: leave out the period", month)
 	case q.FinalOnly:
 		return bill.Invalidf("a forecast covers charges that are not final: leave out final-only")
+	case bill.ByOrigin(q.By):
+		return bill.Invalidf("only Subscriptions have a forecast: leave out the keys %s and %s", bill.ByWorkload, bill.ByUsageNamespace)
 	}
 	return nil
 }
@@ -89,6 +91,8 @@ type entryReader struct {
 	accountUID   string // The selected account.
 	inAccount    map[accountVersion]*bill.Version
 	estimate     estimate
+
+	origins *originReader // Nil unless the keys need origins.
 }
 
 type entryVisitor = func(e bill.Entry, provisional bill.Micros) error
@@ -130,13 +134,16 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 }
 
 func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
+	if bill.ByOrigin(r.query.By) {
+		r.origins, visit = newOriginReader(r), withOrigin(visit, func(bill.Entry) bill.Origin { return bill.Fees })
+	}
 	if visit = r.months.SkipDropped(visit); r.query.Accrued {
 		return r.readAccrued(ctx, r.period, visit)
 	}
 	if err := r.readMonthly(ctx, visit); err != nil {
 		return err
 	}
-	if byDay := slices.Contains(r.query.By, bill.ByDay); byDay || r.months != nil || r.needsAddressees() {
+	if byDay := slices.Contains(r.query.By, bill.ByDay); byDay || r.months != nil || r.origins != nil || r.needsAddressees() {
 		return r.readParts(ctx, r.period, byDay, visit, func(part bill.Period, visit entryVisitor) error { return r.readCharges(ctx, part, visit) })
 	}
 	return r.readCharges(ctx, r.period, visit)
@@ -146,6 +153,9 @@ func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
 func (r *entryReader) readMonthly(ctx context.Context, visit entryVisitor) error {
 	if r.query.ChargesOnly {
 		return nil
+	}
+	if r.origins != nil {
+		visit = withOrigin(visit, bill.Entry.AdjustmentOrigin)
 	}
 	uids := r.uids
 	if r.withAccounts { // The addressee decides.
@@ -170,7 +180,7 @@ func (r *entryReader) readParts(ctx context.Context, p bill.Period, byDay bool, 
 		if err != nil || next.IsZero() {
 			return err
 		}
-		if rest.From = bill.MonthOf(next).To; byDay {
+		if rest.From = bill.MonthOf(next).To; byDay || r.origins != nil {
 			rest.From = next.Truncate(day).Add(day)
 		}
 		if rest.From.After(rest.To) {
@@ -185,8 +195,16 @@ func (r *entryReader) readParts(ctx context.Context, p bill.Period, byDay bool, 
 	}
 }
 
-// readCharges sums the charges with a currency, then splits the rare ones without.
+// readCharges visits the charges of a period, which must be at most a day if the keys need origins.
 func (r *entryReader) readCharges(ctx context.Context, p bill.Period, visit entryVisitor) error {
+	if r.origins != nil {
+		return r.origins.readCharges(ctx, p, visit)
+	}
+	return r.sumCharges(ctx, p, visit)
+}
+
+// sumCharges sums the charges with a currency, then splits the rare ones without.
+func (r *entryReader) sumCharges(ctx context.Context, p bill.Period, visit entryVisitor) error {
 	withoutCurrency := map[string]bool{}
 	err := r.read(ctx, sqlFile("charge_sums"), p, r.uids, func(e bill.Entry, provisional bill.Micros) error {
 		if e.Currency != bill.UnknownCurrency {
@@ -212,7 +230,7 @@ func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids 
 	}
 	q := postgres.NewQuery("add up the entries of "+p.String(), sql, pgx.NamedArgs{
 		"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids, "with_accounts": r.withAccounts,
-		"final_only": r.query.FinalOnly, "by_meter": r.query.Accrued || bill.BySource(r.query.By),
+		"final_only": r.query.FinalOnly, "by_meter": r.query.Accrued || r.origins != nil || bill.BySource(r.query.By),
 	})
 	return postgres.Each(ctx, r.snapshot.Tx, q, func(e *row) error {
 		if e.Version = r.versions[e.VersionID]; e.Version == nil && e.VersionID != 0 {

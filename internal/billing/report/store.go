@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -44,6 +45,17 @@ type Scope struct {
 	// NoAccounts means that the caller may read all namespaces, but not the BillingAccounts.
 	// See [Snapshot.WithoutAccounts].
 	NoAccounts bool
+
+	// Readable, if set, decides in which namespaces a bill may name workloads. It returns nil
+	// for a namespace that the caller may not read.
+	Readable func(ctx context.Context, namespace string) (*Namespace, error)
+}
+
+// A Namespace is the current holder of a namespace's name. The zero Namespace stands for all
+// that have had the name.
+type Namespace struct {
+	UID     string
+	Created time.Time
 }
 
 // All reports whether the scope is the whole cluster.

@@ -32,6 +32,7 @@ func newBillCommand(o *options) *cobra.Command {
 		Short: "Show the charges and adjustments of a period, as a tree or grouped by keys",
 		Example: `  kubectl finops bill -n acme
   kubectl finops bill -n acme --forecast
+  kubectl finops bill -n acme --by workload
   kubectl finops bill --account acme --months 12
   kubectl finops bill -n acme --period 2027-01-10..2027-01-20 --accrued --by day
   kubectl finops bill -A --period last-month --by tenant
@@ -201,8 +202,9 @@ func groupedResult(b api.Groups, keys []bill.Key) result {
 	return result{
 		value: listDocument[bill.Group]{head: b.Summary, items: groups},
 		table: withSummary(b.Summary, func(w io.Writer) {
+			rows := largestFirst(keys, groups, func(g bill.Group) (map[bill.Key]string, bill.Sums) { return g.Keys, g.Total })
 			keyTable(keys, "AMOUNT").Stream(w, func(row func(...any)) {
-				for g := range groups {
+				for g := range rows {
 					row(append(keyLabels(keys, g.Keys, b.Name(g.Keys[bill.BySubscription])), g.Total)...)
 				}
 				row(append(totalLabel(len(keys)), b.Total)...)

@@ -73,7 +73,8 @@ func diffResult(d bill.Diff, before, after string) result {
 		value: listDocument[bill.DiffItem]{head: head{d.Change, d.Periods}, items: slices.Values(d.Items)},
 		table: func(w io.Writer) {
 			t := keyTable(d.By, before, after, "CHANGE")
-			for _, item := range sortedByName(d) {
+			later := func(item bill.DiffItem) (map[bill.Key]string, bill.Sums) { return item.Keys, item.After }
+			for item := range largestFirst(d.By, slices.Values(sortedByName(d)), later) {
 				t.row(append(keyLabels(d.By, item.Keys, d.Names[item.Keys[bill.BySubscription]]), item.Before, item.After, formatDelta(item.Delta))...)
 			}
 			t.row(append(totalLabel(len(d.By)), d.Before, d.After, formatDelta(d.Delta))...)

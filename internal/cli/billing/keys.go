@@ -2,12 +2,17 @@ package billing
 
 import (
 	"cmp"
+	"iter"
+	"slices"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-const byUsage = "Group by `KEY[,KEY]`: subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, label:NAME, namespace-label:NAME"
+const (
+	repriceByUsage = "Group by `KEY[,KEY]`: subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, label:NAME, namespace-label:NAME"
+	byUsage        = repriceByUsage + ", workload, usage-namespace"
+)
 
 // keyTable returns a table with a column for each key, followed by the given ones.
 func keyTable(keys []bill.Key, columns ...string) *table {
@@ -36,6 +41,55 @@ func keyLabels(keys []bill.Key, values map[bill.Key]string, name string) []any {
 		}
 	}
 	return cells
+}
+
+// largestFirst orders a table's rows by amount if the keys include a workload or its namespace.
+// The keys before that one keep their order, and placeholders follow the workloads.
+func largestFirst[T any](keys []bill.Key, rows iter.Seq[T], of func(T) (map[bill.Key]string, bill.Sums)) iter.Seq[T] {
+	first := slices.IndexFunc(keys, bill.Key.OfOrigin)
+	if first < 0 {
+		return rows
+	}
+	type ranked struct {
+		row         T
+		block       int // Counts the changes of the earlier keys.
+		placeholder int
+		amounts     bill.Sums
+	}
+	var all []ranked
+	var previous map[bill.Key]string
+	var block int
+	var currencies []string
+	for row := range rows {
+		values, amounts := of(row)
+		if slices.ContainsFunc(keys[:first], func(key bill.Key) bool { return values[key] != previous[key] }) {
+			block++
+		}
+		r := ranked{row: row, block: block, amounts: amounts}
+		if bill.IsPlaceholder(values[keys[first]]) {
+			r.placeholder = 1
+		}
+		for currency := range amounts {
+			if i, found := slices.BinarySearch(currencies, currency); !found {
+				currencies = slices.Insert(currencies, i, currency)
+			}
+		}
+		all, previous = append(all, r), values
+	}
+	slices.SortStableFunc(all, func(a, b ranked) int {
+		order := cmp.Or(a.block-b.block, a.placeholder-b.placeholder)
+		for _, currency := range currencies {
+			order = cmp.Or(order, cmp.Compare(b.amounts[currency], a.amounts[currency]))
+		}
+		return order
+	})
+	return func(yield func(T) bool) {
+		for _, r := range all {
+			if !yield(r.row) {
+				return
+			}
+		}
+	}
 }
 
 // totalLabel returns the first cells of a table's last row.

@@ -61,6 +61,7 @@ func TestAPIOutputEqualsDatabaseOutput(t *testing.T) {
 		"bill -n acme --by subscription,meter --final-only":                                            0,
 		"bill -n acme --period 2027-01 --subscription acme/acme-web":                                   0,
 		"bill -n other --subscription acme/acme-web":                                                   exitFailed,
+		"bill -n acme --period 2027-01 --by workload,usage-namespace":                                  0,
 		"diff -A 2027-01 2027-02":                                                                      0,
 		"explain -A acme/acme-platform 2027-02-01T01":                                                  0,
 		"explain -n acme acme/acme-platform 2027-01-15 cpuHour":                                        0,

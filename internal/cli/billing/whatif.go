@@ -31,6 +31,9 @@ the pricing of the Offerings with the same namespace and name.`,
 			if q.By, err = bill.ParseKeys(by); err != nil {
 				return err
 			}
+			if bill.ByOrigin(q.By) {
+				return bill.Invalidf("what-if reprices Subscriptions, not workloads: leave out the keys %s and %s", bill.ByWorkload, bill.ByUsageNamespace)
+			}
 			if _, err := bill.ParseReference(q.Subscription); err != nil && cmd.Flags().Changed("subscription") {
 				return err
 			}
@@ -44,7 +47,7 @@ the pricing of the Offerings with the same namespace and name.`,
 	flags.StringVar(&period, "period", "", "The `PERIOD` to reprice: 2027-01, 2027-01-15, 2027-01-15T09 or last-month")
 	flags.StringVarP(&file, "filename", "f", "", "The `FILE` with a PriceBook and/or Offerings, or - for standard input")
 	flags.StringVar(&q.Subscription, "subscription", "", "Only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
-	flags.StringVar(&by, "by", defaultDiffKeys, byUsage)
+	flags.StringVar(&by, "by", defaultDiffKeys, repriceByUsage)
 	_, _ = cmd.MarkFlagRequired("period"), cmd.MarkFlagRequired("filename") // Both exist.
 	return cmd
 }

@@ -101,6 +101,8 @@ type Usage struct {
 	Namespace string    // Only from [ReadNamespaceTotals].
 	LastHour  time.Time // Likewise. Hour is then the first.
 
+	Workload charge.Workload // Only from [ReadWorkloadUsage].
+
 	requested map[meter.Name]*big.Rat
 }
 
@@ -152,22 +154,33 @@ func ReadUsage(ctx context.Context, db DB, q UsageQuery) iter.Seq2[Usage, error]
 // ReadNamespaceTotals visits, in no order, the totals of each namespace over all hours of
 // q, which must have Inline Subscriptions. It leaves the settings of tx as they are.
 func ReadNamespaceTotals(ctx context.Context, tx pgx.Tx, q UsageQuery, visit func(Usage)) error {
+	q.TotalsFor = Hours{First: q.First, End: q.End}
+	return eachUsage(ctx, tx, NewQuery("read usage", sqlFile("namespace_totals"), q.args(true)), visit)
+}
+
+func eachUsage(ctx context.Context, tx pgx.Tx, q Query, visit func(Usage)) error {
+	return withInlineUsage(ctx, tx, func(db DB) error {
+		for u, err := range scanUsage(ctx, db, q) {
+			if err != nil {
+				return err
+			}
+			visit(u)
+		}
+		return nil
+	})
+}
+
+// withInlineUsage calls read with the settings of [PrepareInlineUsage], and then reverts them.
+func withInlineUsage(ctx context.Context, tx pgx.Tx, read func(DB) error) error {
 	savepoint, err := tx.Begin(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot read usage: %w", err)
 	}
-	defer func() { _ = savepoint.Rollback(ctx) }() // Also reverts the settings. A failure ends tx.
+	defer func() { _ = savepoint.Rollback(ctx) }() // A failure ends tx.
 	if err := PrepareInlineUsage(ctx, savepoint); err != nil {
 		return err
 	}
-	q.TotalsFor = Hours{First: q.First, End: q.End}
-	for total, err := range scanUsage(ctx, savepoint, NewQuery("read usage", sqlFile("namespace_totals"), q.args(true))) {
-		if err != nil {
-			return err
-		}
-		visit(total)
-	}
-	return nil
+	return read(savepoint)
 }
 
 func scanUsage(ctx context.Context, db DB, q Query) iter.Seq2[Usage, error] {

@@ -90,6 +90,7 @@ type Subscription struct {
 	BudgetMicros            int64     // In EUR.
 	Meters                  string    // The Offering's resourcePricing as JSON, instead of a Fee.
 	Source                  string    // The namespace of its usage source, instead of a budget.
+	Sources                 string    // Its usageSources as JSON, instead of Source.
 	ValidFrom               time.Time // Default: ActivatedAt.
 	CustomMeters            []string  // Of its Offering, instead of a Fee or Meters.
 	Pricing                 string    // The Offering's whole pricing as JSON.
@@ -134,6 +135,9 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	}
 	if s.Source != "" {
 		spec = fmt.Sprintf(`{"usageSources": [{"namespace": %q}]}`, s.Source)
+	}
+	if s.Sources != "" {
+		spec = `{"usageSources": ` + s.Sources + `}`
 	}
 	namespace, name, _ := strings.Cut(s.Offering, "/")
 	db.Exec(`INSERT INTO offerings (cluster_id, id, generation, valid_from, uid, namespace, name, content_hash, spec)

@@ -8,6 +8,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/authorization/authorizer"
@@ -17,6 +18,7 @@ import (
 	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/billing/api"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -56,6 +58,9 @@ func (a *admission) admit(ctx context.Context, route api.Route) (report.Scope, f
 	if err != nil {
 		return report.Scope{}, nil, err
 	}
+	if route.Account != "" || route.Namespaces != nil {
+		scope.Readable = a.readable(caller)
+	}
 	release, err := a.limiter.acquire(ctx, limitsOf(caller.GetName(), route, a.maxQueries))
 	return scope, release, err
 }
@@ -86,16 +91,50 @@ func (a *admission) scope(ctx context.Context, caller user.Info, route api.Route
 	return scope, nil
 }
 
-func (a *admission) authorize(ctx context.Context, caller user.Info, resource api.Resource, namespace string) error {
+// readable returns a report.Scope's Readable for one request: workloads are named where the
+// caller may list bills.
+func (a *admission) readable(caller user.Info) func(context.Context, string) (*report.Namespace, error) {
+	var everywhere *bool
+	return func(ctx context.Context, name string) (*report.Namespace, error) {
+		if everywhere == nil {
+			allowed, err := a.mayList(ctx, caller, api.Bills, metav1.NamespaceAll)
+			if err != nil {
+				return nil, err
+			}
+			everywhere = &allowed
+		}
+		if *everywhere {
+			return &report.Namespace{}, nil
+		}
+		if len(validation.IsDNS1123Label(name)) > 0 { // Such as OpenCost's __unmounted__.
+			return nil, nil
+		}
+		allowed, err := a.mayList(ctx, caller, api.Bills, name)
+		if err != nil || !allowed {
+			return nil, err
+		}
+		namespace, err := a.namespaces.Get(ctx, name, metav1.GetOptions{})
+		if err != nil {
+			return nil, client.IgnoreNotFound(err)
+		}
+		return &report.Namespace{UID: string(namespace.UID), Created: namespace.CreationTimestamp.Time}, nil
+	}
+}
+
+func (a *admission) mayList(ctx context.Context, caller user.Info, resource api.Resource, namespace string) (bool, error) {
 	decision, _, err := a.authorizer.Authorize(ctx, authorizer.AttributesRecord{
 		User: caller, Verb: "list", Namespace: namespace, ResourceRequest: true,
 		APIGroup: api.Group, APIVersion: api.Version, Resource: string(resource),
 	})
-	if decision == authorizer.DecisionAllow {
-		return nil
+	if decision != authorizer.DecisionAllow && err != nil {
+		return false, fmt.Errorf("cannot review the caller's access: %w", err)
 	}
-	if err != nil {
-		return fmt.Errorf("cannot review the caller's access: %w", err)
+	return decision == authorizer.DecisionAllow, nil
+}
+
+func (a *admission) authorize(ctx context.Context, caller user.Info, resource api.Resource, namespace string) error {
+	if allowed, err := a.mayList(ctx, caller, resource, namespace); allowed || err != nil {
+		return err
 	}
 	where := fmt.Sprintf("in the namespace %q", namespace)
 	if namespace == metav1.NamespaceAll {

@@ -161,4 +161,5 @@ func TestAggregatedServer(t *testing.T) {
 	})
 
 	t.Run("accounts need get", func(t *testing.T) { tenants{t, c}.testAccounts(db) })
+	t.Run("workloads are named where the caller may read", func(t *testing.T) { tenants{t, c}.testWorkloads(db) })
 }

@@ -49,19 +49,26 @@ type Grouping struct {
 
 	words     []string // Sources and currencies.
 	wordIndex map[string]int32
+
+	origins     []Origin // The first is the zero Origin.
+	originIndex map[Origin]int32
 }
 
 // A cell is an amount of one group and currency. Fields of unused keys are constant.
 type cell struct {
 	cohort, day     int32
 	meter, currency int32 // Indexes of words.
+	origin          int32
 	amount          Micros
 	forecast        Micros
 }
 
 // NewGrouping returns an empty Grouping.
 func NewGrouping(keys []Key) *Grouping {
-	return &Grouping{keys: keys, names: map[string]string{}, cohortOf: map[*Version]int32{}, cohortByValues: map[string]int32{}, wordIndex: map[string]int32{}}
+	return &Grouping{
+		keys: keys, names: map[string]string{}, cohortOf: map[*Version]int32{}, cohortByValues: map[string]int32{}, wordIndex: map[string]int32{},
+		origins: []Origin{{}}, originIndex: map[Origin]int32{},
+	}
 }
 
 // Add adds an entry to its group, or returns money.ErrOverflow. It keeps e.Version,
@@ -98,6 +105,9 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 		c.day = int32(e.Time.Unix() / secondsPerDay) //nolint:gosec // Years have four digits.
 	} else if slices.Contains(g.keys, ByMonth) {
 		c.day = int32(MonthOf(e.Time).From.Unix() / secondsPerDay) //nolint:gosec // As above.
+	}
+	if ByOrigin(g.keys) {
+		c.origin = g.origin(e.Origin)
 	}
 	if g.cells = append(g.cells, c); len(g.cells) > max(minMerge, 2*g.merged) {
 		g.merge()
@@ -150,10 +160,22 @@ func (g *Grouping) word(text string) int32 {
 	return i
 }
 
+func (g *Grouping) origin(o Origin) int32 {
+	if !slices.Contains(g.keys, ByWorkload) {
+		o.Workload = ""
+	}
+	i, known := g.originIndex[o]
+	if !known {
+		i = int32(len(g.origins)) //nolint:gosec // Memory runs out first.
+		g.origins, g.originIndex[o] = append(g.origins, o), i
+	}
+	return i
+}
+
 // merge leaves one cell per group and currency.
 func (g *Grouping) merge() {
 	compare := func(a, b cell) int {
-		return int(cmp.Or(a.day-b.day, a.cohort-b.cohort, a.meter-b.meter, a.currency-b.currency))
+		return int(cmp.Or(a.day-b.day, a.cohort-b.cohort, a.meter-b.meter, a.origin-b.origin, a.currency-b.currency))
 	}
 	slices.SortFunc(g.cells, compare)
 	kept := g.cells[:0]
@@ -201,6 +223,9 @@ func (g *Grouping) MarshalJSON() ([]byte, error) {
 }
 
 func (g *Grouping) value(c cell, key Key) string {
+	if value, ok := g.origins[c.origin].value(key); ok {
+		return value
+	}
 	return Entry{Version: g.cohorts[c.cohort], Meter: g.words[c.meter], Time: time.Unix(int64(c.day)*secondsPerDay, 0)}.Value(key)
 }
 
@@ -211,7 +236,7 @@ func (g *Grouping) compare(a, b cell) int {
 			return cmp.Compare(a.day, b.day)
 		case key == ByMonth:
 			return monthOfDay(a.day).Compare(monthOfDay(b.day))
-		case key != ByMeter && key != ByClass && a.cohort == b.cohort:
+		case key != ByMeter && key != ByClass && !key.OfOrigin() && a.cohort == b.cohort:
 			return 0
 		}
 		return strings.Compare(g.value(a, key), g.value(b, key))

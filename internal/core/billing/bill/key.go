@@ -24,11 +24,13 @@ const (
 	ByClass          Key = "class"
 	ByDay            Key = "day"
 	ByMonth          Key = "month"
+	ByWorkload       Key = "workload"
+	ByUsageNamespace Key = "usage-namespace"
 	ByLabel          Key = "label:"
 	ByNamespaceLabel Key = "namespace-label:"
 )
 
-var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|class|day|month|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|class|day|month|workload|usage-namespace|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
 
 // ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
 // unknown or repeated key.
@@ -37,8 +39,8 @@ func ParseKeys(text string) ([]Key, error) {
 	for name := range strings.SplitSeq(text, ",") {
 		key := Key(strings.TrimSpace(name))
 		if !validKey.MatchString(string(key)) {
-			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, label:NAME or namespace-label:NAME, "+
-				"such as tenant,label:cost-center", name)
+			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, "+
+				"workload, usage-namespace, label:NAME or namespace-label:NAME, such as tenant,label:cost-center", name)
 		}
 		if slices.Contains(keys, key) {
 			return nil, Invalidf("key %q is repeated: name each key once, such as tenant,meter", key)
@@ -93,6 +95,9 @@ type Entry struct {
 	Kind, AccountUID, TermID string
 
 	Concerns string // The month of an adjustment or an estimate, such as 2027-01.
+	Idle     bool   // It is a booked share of idle cost.
+
+	Origin Origin // Set if the keys need it; see [ByOrigin].
 }
 
 // AccountLabel stands for the Subscription, and for each of its properties, in an amount of a
@@ -104,6 +109,9 @@ func (v *Version) wholeAccount() bool { return v != nil && v.UID == "" && v.Acco
 
 // Value returns the entry's value for a key, or "" if it has none.
 func (e Entry) Value(key Key) string {
+	if value, ok := e.Origin.value(key); ok {
+		return value
+	}
 	if e.Version.wholeAccount() && !slices.Contains([]Key{ByCluster, ByAccount, ByMeter, ByClass, ByDay, ByMonth}, key) {
 		return AccountLabel(e.Version.Account)
 	}

@@ -1,6 +1,7 @@
 package charge
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -54,6 +55,22 @@ func (w Workload) hasAlias(kind, name string) bool {
 	default:
 		return kind == "" && w.is(kindRollout) && name == submatch(rolloutHash, w.Controller)
 	}
+}
+
+// Owner returns the lower-case kind and the name that all pods of w's controller share, also
+// across the Jobs of a CronJob and the revisions of a Rollout. Without a controller that is
+// the pod. The name is empty if w has neither.
+func (w Workload) Owner() (kind, name string) {
+	switch {
+	case w.Controller == "":
+		name, _, _ = strings.Cut(w.Pod, " ")
+		return strings.ToLower(kindPod), name
+	case w.is(kindJob):
+		name = submatch(timestampedJob, w.Controller)
+	case w.is(kindRollout):
+		name = submatch(rolloutHash, w.Controller)
+	}
+	return cmp.Or(strings.ToLower(w.ControllerKind), "controller"), cmp.Or(name, w.Controller)
 }
 
 func (w Workload) is(kind string) bool { return strings.EqualFold(w.ControllerKind, kind) }

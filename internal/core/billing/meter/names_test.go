@@ -34,6 +34,7 @@ var allowed = []string{
 	"clients/postgres/sql/add_pricebook.sql",
 	"clients/postgres/sql/allocations.sql",
 	"clients/postgres/sql/create_usage_periods.sql",
+	"clients/postgres/sql/billable_sums.sql",
 	"clients/postgres/sql/billed_by_request.sql",
 	"clients/postgres/sql/inline_sources.sql",
 	"clients/postgres/sql/recorded_pricebooks.sql",

@@ -1,0 +1,46 @@
+package report
+
+import (
+	"context"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+// A visibility says which usage under a namespace's name the caller may see. Usage is
+// recorded by name, so that of an earlier namespace is recognized by its time.
+type visibility struct {
+	readable bool
+	since    time.Time       // Workloads that ran earlier are an earlier namespace's.
+	owned    map[string]bool // The uids of its Subscriptions, which can pay only while it exists.
+}
+
+// shows reports whether a workload may be named on the bill of a Subscription.
+func (v visibility) shows(uid string, firstRan time.Time) bool {
+	return v.readable && (v.owned[uid] || !firstRan.Before(v.since))
+}
+
+func (s *Snapshot) visibility(ctx context.Context, name string) (visibility, error) {
+	namespace, err := s.Scope.Readable(ctx, name)
+	if err != nil || namespace == nil {
+		return visibility{}, err
+	}
+	v := visibility{readable: true, since: namespace.Created, owned: map[string]bool{}}
+	if namespace.UID == "" {
+		return v, nil
+	}
+	type row struct {
+		UID         string
+		ActivatedAt time.Time
+	}
+	q := s.Query("the history of namespace "+name, sqlFile("namespace_history"), pgx.NamedArgs{"name": name, "namespace_uids": []string{namespace.UID}})
+	err = postgres.Each(ctx, s.Tx, q, func(r *row) error {
+		if v.owned[r.UID] = true; !r.ActivatedAt.IsZero() && r.ActivatedAt.Before(v.since) { // It was restored.
+			v.since = r.ActivatedAt
+		}
+		return nil
+	})
+	return v, err
+}

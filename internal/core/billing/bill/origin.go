@@ -1,0 +1,67 @@
+package bill
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// An Origin is what caused an amount: a workload, or something else that is named in
+// parentheses. No namespace has that form.
+type Origin struct {
+	Namespace string // In which the usage ran.
+	Workload  string // NAMESPACE/KIND/NAME.
+}
+
+// The origins that are not workloads.
+var (
+	Fees               = otherOrigin("fees")
+	Adjustments        = otherOrigin("adjustments")
+	IdleShares         = otherOrigin("idle cost")
+	DeclaredQuantities = otherOrigin("declared quantities")
+	UsageNotStored     = otherOrigin("usage no longer stored")
+	OtherNamespaces    = otherOrigin("other namespaces") // Those that the caller may not read.
+)
+
+// contractOrigins are keyed by Entry.Kind.
+var contractOrigins = map[string]Origin{
+	"terms": otherOrigin("monthly terms"), "discount": otherOrigin("discounts"),
+	"shortfall": otherOrigin("shortfall"), "prepaid": otherOrigin("prepaid credit"),
+}
+
+func otherOrigin(name string) Origin {
+	return Origin{Namespace: "(" + name + ")", Workload: "(" + name + ")"}
+}
+
+// WorkloadOrigin returns the Origin of usage. An empty name stands for usage that is known
+// only by its namespace.
+func WorkloadOrigin(namespace, kind, name string) Origin {
+	if namespace = cmp.Or(namespace, "__unallocated__"); name == "" {
+		return Origin{Namespace: namespace, Workload: "(namespace " + namespace + ")"}
+	}
+	return Origin{Namespace: namespace, Workload: namespace + "/" + kind + "/" + name}
+}
+
+// AdjustmentOrigin returns the Origin of an entry that is not a charge.
+func (e Entry) AdjustmentOrigin() Origin {
+	if e.Kind == "" && (e.Idle || e.Estimated) {
+		return IdleShares
+	}
+	return cmp.Or(contractOrigins[e.Kind], Adjustments)
+}
+
+// OfOrigin reports whether the key's value is a part of the [Origin].
+func (k Key) OfOrigin() bool { return k == ByWorkload || k == ByUsageNamespace }
+
+// ByOrigin reports whether the keys need each entry's [Origin].
+func ByOrigin(keys []Key) bool { return slices.ContainsFunc(keys, Key.OfOrigin) }
+
+// IsPlaceholder reports whether a key's value is in parentheses, and so names no object.
+func IsPlaceholder(value string) bool { return strings.HasPrefix(value, "(") }
+
+func (o Origin) value(key Key) (string, bool) {
+	if key == ByWorkload {
+		return o.Workload, true
+	}
+	return o.Namespace, key == ByUsageNamespace
+}
