@@ -194,11 +194,16 @@ func (c *Client) send(ctx context.Context, pathAndQuery string) (*http.Response,
 	return nil, statusOf(response, strings.HasPrefix(pathAndQuery, Prefix+"/"+AccountsResource+"/"))
 }
 
-// statusOf reads a failed response, which may come from the API server or a proxy.
-func statusOf(response *http.Response, ofAccount bool) *StatusError {
-	var s metav1.Status
-	isStatus := json.NewDecoder(response.Body).Decode(&s) == nil && s.Kind == "Status"
+// decodeStatus reads a failed response, which may come from the API server or a proxy.
+func decodeStatus(response *http.Response) (s metav1.Status, isStatus bool) {
+	isStatus = json.NewDecoder(response.Body).Decode(&s) == nil && s.Kind == "Status"
 	s.Code = int32(response.StatusCode) //nolint:gosec // It has three digits.
+	return s, isStatus
+}
+
+// statusOf returns the error of a failed response, with advice for users of the plugin.
+func statusOf(response *http.Response, ofAccount bool) *StatusError {
+	s, isStatus := decodeStatus(response)
 	switch {
 	case s.Code == http.StatusNotFound && (s.Details == nil || s.Details.Group != Group):
 		return Errorf(s.Code, "the cluster does not serve %s: install the billing API (chart value billingAPI.enabled), or add --database", Group)

@@ -23,12 +23,17 @@ func (c *Client) Proxy() http.Handler {
 			return
 		}
 		defer func() { _ = response.Body.Close() }()
-		setHeaders(w)
-		for _, name := range []string{"Content-Type", "Content-Disposition", "Warning"} {
-			w.Header()[name] = response.Header[name]
-		}
-		if _, err := io.Copy(w, response.Body); err != nil {
-			panic(http.ErrAbortHandler) // A partial download must fail for the caller too.
-		}
+		relay(w, response)
 	})
+}
+
+// relay streams a successful response.
+func relay(w http.ResponseWriter, response *http.Response) {
+	setHeaders(w)
+	for _, name := range []string{"Content-Type", "Content-Disposition", "Warning"} {
+		w.Header()[name] = response.Header[name]
+	}
+	if _, err := io.Copy(w, response.Body); err != nil {
+		panic(http.ErrAbortHandler) // A partial download must fail for the caller too.
+	}
 }

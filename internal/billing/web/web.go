@@ -1,4 +1,5 @@
-// Package web serves the page of "kubectl finops ui" and guards the reports behind it.
+// Package web serves the page of "kubectl finops ui" and of "provider-finops --mode=ui", and
+// guards the reports behind it.
 //
 // The page in static is plain JavaScript without a build step. Its type check, its tests
 // and the script that updates static/third-party are in test/ui.
@@ -50,21 +51,42 @@ type Handler struct {
 // NewHandler returns a Handler with a new token.
 func NewHandler(o Options) *Handler {
 	token := rand.Text()
-	files, _ := fs.Sub(static, "static") // The name is valid.
-	mux := http.NewServeMux()
-	handle := func(path string, h http.Handler) { mux.Handle("/"+token+path, http.StripPrefix("/"+token, h)) }
-	handle("/", http.FileServerFS(files))
-	handle("/js/meters.js", http.HandlerFunc(serveMeters))
-	handle("/apis/", o.Reports)
-	handle("/context", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
+	return &Handler{token: token, routes: newRoutes("/"+token, o.Reports, func(*http.Request) map[string]any {
 		body := map[string]any{"now": o.Now().UTC(), "namespaces": o.Namespaces}
 		if o.Account != "" {
 			body["account"] = o.Account
 		}
-		_ = json.NewEncoder(w).Encode(body) //nolint:errchkjson // It fails only if the browser is gone.
+		return body
+	})}
+}
+
+// newRoutes serves the page, the reports and the page's context under a prefix without a
+// trailing slash. It allows only GET.
+func newRoutes(prefix string, reports http.Handler, pageContext func(*http.Request) map[string]any) http.Handler {
+	files, _ := fs.Sub(static, "static") // The name is valid.
+	mux := http.NewServeMux()
+	handle := func(path string, h http.Handler) { mux.Handle(prefix+path, http.StripPrefix(prefix, h)) }
+	handle("/", http.FileServerFS(files))
+	handle("/js/meters.js", http.HandlerFunc(serveMeters))
+	handle("/apis/", reports)
+	handle("/context", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(pageContext(r)) //nolint:errchkjson // It fails only if the browser is gone.
 	}))
-	return &Handler{token: token, routes: mux}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet {
+			w.Header().Set("Allow", http.MethodGet)
+			http.Error(w, "This page is read-only: use GET.", http.StatusMethodNotAllowed)
+			return
+		}
+		mux.ServeHTTP(w, r)
+	})
+}
+
+func setHeaders(w http.ResponseWriter) {
+	for name, value := range headers {
+		w.Header().Set(name, value)
+	}
 }
 
 // serveMeters writes the module that gives the page the titles and units of the meters.
@@ -81,18 +103,13 @@ func serveMeters(w http.ResponseWriter, _ *http.Request) {
 func (h *Handler) Path() string { return "/" + h.token + "/" }
 
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	for name, value := range headers {
-		w.Header().Set(name, value)
-	}
+	setHeaders(w)
 	token, _, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	switch {
 	case !isLoopback(r.Host):
 		http.Error(w, "This page is served only as 127.0.0.1 or localhost.", http.StatusForbidden)
 	case subtle.ConstantTimeCompare([]byte(token), []byte(h.token)) != 1:
 		http.Error(w, "Open the URL that kubectl finops ui printed. It changes with every start.", http.StatusForbidden)
-	case r.Method != http.MethodGet:
-		w.Header().Set("Allow", http.MethodGet)
-		http.Error(w, "This page is read-only: use GET.", http.StatusMethodNotAllowed)
 	default:
 		h.routes.ServeHTTP(w, r)
 	}

@@ -24,6 +24,7 @@ const (
 	modeMeters     = "meterjob"
 	modeCatalog    = "catalog"
 	modeAPI        = "api"
+	modeUI         = "ui"
 )
 
 // Values of --offering-guard.
@@ -35,7 +36,7 @@ const (
 // kindPattern matches [group/]version/Kind.
 var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
-var modes = []string{modeController, modeAllocation, modeCharge, modeMeters, modeCatalog, modeAPI}
+var modes = []string{modeController, modeAllocation, modeCharge, modeMeters, modeCatalog, modeAPI, modeUI}
 
 // flags holds the command-line flags. Every mode accepts all of them, so that
 // manifests can share one argument list.
@@ -79,6 +80,7 @@ type flags struct {
 	version     bool
 
 	api     apiFlags
+	ui      uiFlags
 	catalog catalogFlags
 	zap     zap.Options
 }
@@ -91,7 +93,7 @@ func (f *flags) bind() *flag.FlagSet {
 	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
 
-	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), meterjob (collect custom meters), catalog (component catalog) or api (billing API)")
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), meterjob (collect custom meters), catalog (component catalog), api (billing API) or ui (hosted web page)")
 	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
 
 	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
@@ -134,6 +136,7 @@ func (f *flags) bind() *flag.FlagSet {
 	set.BoolVar(&f.version, "version", false, "print the module version, which includes the commit, or \"dev\", and exit")
 
 	f.api.bind(set)
+	f.ui.bind(set)
 	f.catalog.bind(set)
 	f.zap.BindFlags(set)
 	return set
@@ -244,6 +247,8 @@ Modes:
   catalog        Reconcile the component catalog and its releases. Needs neither
                  PostgreSQL nor OpenCost.
   api            Serve bills to tenants as a read-only aggregated Kubernetes API.
+  ui             Serve the web page behind an OIDC proxy. Passes each caller's bearer
+                 token to the billing API, and has no credentials of its own.
 
 Commands (no cluster access needed):
   verify         Recompute final charges and report differences and gaps

@@ -75,6 +75,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		modeMeters:     runMeters,
 		modeCatalog:    runCatalog,
 		modeAPI:        runAPI,
+		modeUI:         runUI,
 	}[f.mode]
 
 	err = withCPUProfile(f.cpuProfile, func() error { return start(ctx, f, getenv) })

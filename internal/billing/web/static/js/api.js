@@ -2,6 +2,7 @@
 
 import { addMeters, capitalized } from './names.js';
 import { MONTH } from './periods.js';
+import { send, withScope } from './scope.js';
 
 const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
 const CACHE_SIZE = 12;
@@ -28,7 +29,7 @@ export class ReportError extends Error {
 /** Empties the cache and reads the context again. */
 export async function refresh() {
   cache.clear();
-  Object.assign(context, await request('context', (response) => response.json()));
+  Object.assign(context, await withScope(await request('context', (response) => response.json())));
 }
 
 /** Cancels the reports in progress, and with them their queries. Downloads continue. */
@@ -54,7 +55,7 @@ function url(resource, { namespace, ...query }) {
 
 /** @template T @param {string} address @param {(response: Response) => Promise<T>} read @param {AbortSignal} [signal] */
 async function request(address, read, signal) {
-  const response = await fetch(address, { signal }).catch(() => {
+  const response = await send(address, signal).catch(() => {
     throw new ReportError('kubectl finops ui is not running. Start it again and open the new URL.');
   });
   if (!response.ok) {
