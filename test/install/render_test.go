@@ -1,6 +1,7 @@
 package install
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -63,10 +65,15 @@ func run(program string, args ...string) (string, error) {
 	return string(out), nil
 }
 
+// helmDir is resolved once, because that takes longer than rendering the chart.
+var helmDir = sync.OnceValues(func() (string, error) { return tooltest.Install(context.Background(), "helm") })
+
 func helmTemplate(t *testing.T, flags ...string) (string, error) {
 	t.Helper()
 	args := []string{"template", "finops", chart, "--namespace=finops-operator-system", "--kube-version=1.30.0"}
-	return run(tooltest.Path(t, "helm"), append(args, flags...)...)
+	dir, err := helmDir()
+	check(t, err)
+	return run(filepath.Join(dir, "helm"), append(args, flags...)...)
 }
 
 func render(t *testing.T, flags ...string) objects {

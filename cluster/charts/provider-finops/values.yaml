@@ -120,6 +120,59 @@ billingAPI:
     limits:
       memory: 1Gi
 
+ui:
+  # Host the web page for people without kubectl. Needs billingAPI.enabled, and an API
+  # server that accepts the tokens of your OIDC provider.
+  enabled: false
+  # The page's public address, such as https://bills.example.org or https://example.org/bills.
+  url: ""
+  # Replicas of the page.
+  replicaCount: 2
+  # Flags of the page, for example [--ui-sign-out-url=/oauth2/sign_out].
+  extraArgs: []
+  # Resources of the page.
+  resources:
+    requests:
+      cpu: 10m
+      memory: 32Mi
+    limits:
+      memory: 256Mi
+  ingress:
+    # Route ui.url to the Service finops-operator-ui.
+    enabled: true
+    # Defaults to the cluster's default IngressClass.
+    className: ""
+    # Annotations of the Ingress.
+    annotations: {}
+    # Secret with the certificate of ui.url. Defaults to the ingress controller's.
+    tlsSecret: ""
+  oauth2Proxy:
+    # Sign users in with an oauth2-proxy sidecar. Disable it to use your own proxy.
+    enabled: true
+    # The sidecar's image, with its tag.
+    image: quay.io/oauth2-proxy/oauth2-proxy:v7.15.1
+    # The OIDC issuer that the API server trusts.
+    issuerURL: ""
+    # The OIDC client, which the API server must accept as an audience.
+    clientID: ""
+    # Secret with the keys "client-secret" and "cookie-secret" (16, 24 or 32 bytes).
+    existingSecret: ""
+    # Secret with the issuer's CA under the key "ca.crt".
+    caSecret: ""
+    # Scopes to request. Add the one with which your provider issues groups.
+    scope: openid email profile offline_access
+    # Age at which a session's ID token is renewed. Keep it below the token's lifetime.
+    refresh: 2m
+    # Flags of oauth2-proxy, for example [--cookie-expire=1h].
+    extraArgs: []
+    # Resources of the sidecar.
+    resources:
+      requests:
+        cpu: 10m
+        memory: 32Mi
+      limits:
+        memory: 256Mi
+
 networkPolicy:
   # Limit egress to the default ports of DNS, the API server, PostgreSQL, OpenCost and
   # Prometheus, and to the port of prometheus.url.
@@ -159,12 +212,12 @@ resources:
     memory: 128Mi
   limits:
     memory: 1Gi
-# Annotations of the pods of the controller and the billing API.
+# Annotations of the pods of the controller, the billing API and the page.
 podAnnotations: {}
 # The controller's affinity. With several replicas, use it to keep the webhooks
 # available during a node failure.
 affinity: {}
-# Applies to the controller, the billing API and the hook Jobs, but not to the collectors.
+# Applies to the controller, the billing API, the page and the hook Jobs, but not to the collectors.
 nodeSelector: {}
 # Applies to the same pods as nodeSelector.
 tolerations: []
