@@ -59,9 +59,14 @@ type Cluster struct {
 
 // Start returns once the APIService is available. It writes certificates to dir. The
 // caller must stop the Cluster.
-func Start(ctx context.Context, dir string, database audit.Settings) (_ *Cluster, err error) {
+func Start(ctx context.Context, dir string, database audit.Settings) (*Cluster, error) {
+	return StartWithFlags(ctx, dir, database, nil)
+}
+
+// StartWithFlags is like Start, with further flags of kube-apiserver.
+func StartWithFlags(ctx context.Context, dir string, database audit.Settings, flags map[string]string) (_ *Cluster, err error) {
 	c := &Cluster{Certificates: map[string]billingwebhook.Certificate{}}
-	if err := c.startControlPlane(dir); err != nil {
+	if err := c.startControlPlane(dir, flags); err != nil {
 		return nil, err
 	}
 	ctx, c.cancel = context.WithCancel(ctx)
@@ -116,7 +121,7 @@ func ClientCertificate(commonName string) (billingwebhook.Certificate, error) {
 	}, err
 }
 
-func (c *Cluster) startControlPlane(dir string) (err error) {
+func (c *Cluster) startControlPlane(dir string, flags map[string]string) (err error) {
 	if c.serving, err = billingwebhook.SelfSigned([]string{serviceHost}, time.Now(), 24*time.Hour); err != nil {
 		return err
 	}
@@ -137,13 +142,16 @@ func (c *Cluster) startControlPlane(dir string) (err error) {
 	if c.Environment, err = apitest.Environment(); err != nil {
 		return err
 	}
-	c.ControlPlane.GetAPIServer().Configure().
+	arguments := c.ControlPlane.GetAPIServer().Configure().
 		Set("proxy-client-cert-file", filepath.Join(dir, "proxy.crt")).
 		Set("proxy-client-key-file", filepath.Join(dir, "proxy.key")).
 		Set("requestheader-client-ca-file", filepath.Join(dir, "ca.crt")).
 		Set("requestheader-allowed-names", ProxyName).
 		Set("requestheader-username-headers", "X-Remote-User").
 		Set("requestheader-group-headers", "X-Remote-Group")
+	for name, value := range flags {
+		arguments.Set(name, value)
+	}
 	if _, err := c.Start(); err != nil {
 		return errors.Join(err, c.Environment.Stop())
 	}

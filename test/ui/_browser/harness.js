@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { chromium } from 'playwright-core';
+import { launch } from './chromium.js';
 
 /** @typedef {import('playwright-core').Page} Page */
 
@@ -18,14 +18,7 @@ const clockOffset = '--clock-offset=744h';
 /** @type {import('node:child_process').ChildProcess[]} */
 const servers = [];
 
-const browser = await chromium.launch({
-  executablePath: variable('CHROMIUM'),
-  chromiumSandbox: process.getuid?.() !== 0, // Chromium refuses to run as root with it.
-  args: [
-    '--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync',
-    '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
-  ],
-});
+const browser = await launch();
 
 // Neither the time zone, which is a day ahead of UTC, nor the locale may change a figure.
 const context = await browser.newContext({ viewport: { width: 1280, height: 860 }, timezoneId: 'Pacific/Kiritimati', locale: 'de-DE', reducedMotion: 'reduce' });
