@@ -1,4 +1,5 @@
-package e2e
+// Package billingapi installs the aggregated billing API in a test cluster.
+package billingapi
 
 import (
 	"context"
@@ -20,20 +21,29 @@ const (
 	billingService   = "apiservice/v1alpha1.billing.finops.stakater.com"
 )
 
-// billingURL is the variable with which test steps can reach the server directly.
-const billingURL = "BILLING_API"
+const (
+	readyTimeout = 5 * time.Minute
+	stopGrace    = 10 * time.Second
+)
 
-// A billingAPI installs the aggregated billing API for a test case. Its clock starts at
-// startTime and ignores "harness time".
-type billingAPI struct {
+// A Server is the billing API of one cluster. Create it with New.
+type Server struct {
 	product *product.Product
+	now     func() time.Time
 	dir     string
+	address string           // Empty on a node.
 	server  *process.Process // Nil on a node.
 }
 
-// startProcess runs the server as a local process with its ServiceAccount's
-// permissions. It returns the variable billingURL.
-func (b *billingAPI) startProcess(ctx context.Context) (string, error) {
+// New returns a Server that is not started. At each start, its clock is set to now.
+// Call Stop even if it fails to start.
+func New(p *product.Product, now func() time.Time) *Server {
+	return &Server{product: p, now: now, dir: filepath.Join(p.Logs, "billing-api")}
+}
+
+// StartProcess runs the server as a local process with its ServiceAccount's
+// permissions, and returns its URL.
+func (b *Server) StartProcess(ctx context.Context) (string, error) {
 	if err := b.kubectl(ctx, []string{"apply", "-f", billingManifests + "/10-access.yaml"}); err != nil {
 		return "", err
 	}
@@ -49,21 +59,12 @@ func (b *billingAPI) startProcess(ctx context.Context) (string, error) {
 			return "", err
 		}
 	}
-	kubeconfig, err := b.product.Credentials(ctx, product.Namespace, billingName)
+	port, err := process.NonEphemeralPort()
 	if err != nil {
 		return "", err
 	}
-	ports, err := process.FreePorts(1)
-	if err != nil {
-		return "", err
-	}
-	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
-	b.server, err = process.Start(process.Spec{
-		Name: "billing-api", Path: b.product.Binary, LogDir: b.product.Logs,
-		Args: []string{"--mode=api", "--api-bind-address=" + address, "--api-cert-path=" + b.dir, billingClockFlag()},
-		Env:  []string{"KUBECONFIG=" + kubeconfig, "POSTGRES_CONNECTION_STRING=" + b.product.DSN},
-	})
-	if err != nil {
+	b.address = fmt.Sprintf("127.0.0.1:%d", port)
+	if err := b.launch(ctx); err != nil {
 		return "", err
 	}
 	// Endpoints cannot have a loopback address, but an ExternalName can.
@@ -71,16 +72,45 @@ func (b *billingAPI) startProcess(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return billingURL + "=https://" + address, b.register(ctx, ports[0], b.server)
+	return "https://" + b.address, b.register(ctx, port, b.server)
 }
 
-// startPods is like startProcess, but runs the Deployment of the manifests.
-func (b *billingAPI) startPods(ctx context.Context, image string) (string, error) {
+// Restart restarts the local process, which sets its clock.
+func (b *Server) Restart(ctx context.Context) error {
+	b.Stop()
+	if err := b.launch(ctx); err != nil {
+		return err
+	}
+	return b.waitUntilAvailable(ctx, b.server)
+}
+
+// Stop stops the local process, if there is one.
+func (b *Server) Stop() {
+	if b.server != nil {
+		b.server.Stop(stopGrace)
+	}
+}
+
+func (b *Server) launch(ctx context.Context) error {
+	kubeconfig, err := b.product.Credentials(ctx, product.Namespace, billingName)
+	if err != nil {
+		return err
+	}
+	b.server, err = process.Start(process.Spec{
+		Name: "billing-api", Path: b.product.Binary, LogDir: b.product.Logs,
+		Args: []string{"--mode=api", "--api-bind-address=" + b.address, "--api-cert-path=" + b.dir, b.clockFlag()},
+		Env:  []string{"KUBECONFIG=" + kubeconfig, "POSTGRES_CONNECTION_STRING=" + b.product.DSN},
+	})
+	return err
+}
+
+// StartPods is like StartProcess, but runs the Deployment of the manifests.
+func (b *Server) StartPods(ctx context.Context, image string) (string, error) {
 	if err := b.createCertificate(ctx); err != nil {
 		return "", err
 	}
 	err := b.apply(ctx, "20-deployment.yaml", "ghcr.io/provider-finops/provider-finops:v0.1.0", image,
-		"- --mode=api", "- --mode=api\n            - "+billingClockFlag())
+		"- --mode=api", "- --mode=api\n            - "+b.clockFlag())
 	if err == nil {
 		err = b.kubectl(ctx,
 			[]string{"apply", "-f", billingManifests + "/10-access.yaml", "-f", billingManifests + "/30-network.yaml"},
@@ -94,12 +124,12 @@ func (b *billingAPI) startPods(ctx context.Context, image string) (string, error
 	if err != nil {
 		return "", err
 	}
-	return billingURL + "=https://" + net.JoinHostPort(ip, "9444"), b.register(ctx, 443)
+	return "https://" + net.JoinHostPort(ip, "9444"), b.register(ctx, 443)
 }
 
-func billingClockFlag() string { return "--clock-offset=" + time.Until(startTime).String() }
+func (b *Server) clockFlag() string { return "--clock-offset=" + time.Until(b.now()).String() }
 
-func (b *billingAPI) createCertificate(ctx context.Context) error {
+func (b *Server) createCertificate(ctx context.Context) error {
 	if out, err := process.Command(ctx, b.product.Binary, "certificate", "--billing-api", b.dir).CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot create the billing API's certificate: %w\n%s", err, out)
 	}
@@ -107,22 +137,26 @@ func (b *billingAPI) createCertificate(ctx context.Context) error {
 }
 
 // register creates the APIService and waits until kube-apiserver proxies to it.
-func (b *billingAPI) register(ctx context.Context, port int, watched ...*process.Process) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
-	defer cancel()
+func (b *Server) register(ctx context.Context, port int, watched ...*process.Process) error {
 	if err := b.apply(ctx, "40-apiservice.yaml", "port: 443", fmt.Sprint("port: ", port)); err != nil {
 		return err
 	}
 	if err := b.kubectl(ctx, []string{"patch", billingService, "--patch-file=" + filepath.Join(b.dir, "trust.yaml")}); err != nil {
 		return err
 	}
+	return b.waitUntilAvailable(ctx, watched...)
+}
+
+func (b *Server) waitUntilAvailable(ctx context.Context, watched ...*process.Process) error {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
 	return process.WaitFor(ctx, "the billing API", func(ctx context.Context) error {
 		return b.kubectl(ctx, []string{"get", "--raw=/apis/billing.finops.stakater.com/v1alpha1"})
 	}, watched...)
 }
 
 // apply applies a manifest after replacing pairs of old and new text.
-func (b *billingAPI) apply(ctx context.Context, name string, replacements ...string) error {
+func (b *Server) apply(ctx context.Context, name string, replacements ...string) error {
 	text, err := os.ReadFile(filepath.Join(b.product.Kubectl.Dir, billingManifests, name))
 	if err != nil {
 		return err
@@ -134,30 +168,11 @@ func (b *billingAPI) apply(ctx context.Context, name string, replacements ...str
 	return b.kubectl(ctx, []string{"apply", "-f", edited})
 }
 
-func (b *billingAPI) kubectl(ctx context.Context, commands ...[]string) error {
+func (b *Server) kubectl(ctx context.Context, commands ...[]string) error {
 	for _, args := range commands {
 		if _, err := b.product.Kubectl.Run(ctx, args...); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// startBillingAPI installs the billing API if the fixture asks for it: as pods of image or,
-// if that is empty, as a process. Call stop even after an error.
-func (fix *fixture) startBillingAPI(ctx context.Context, p *product.Product, image string) (variable string, stop func(), err error) {
-	b := &billingAPI{product: p, dir: filepath.Join(p.Logs, "billing-api")}
-	switch {
-	case !fix.BillingAPI:
-		variable = billingURL + "="
-	case image == "":
-		variable, err = b.startProcess(ctx)
-	default:
-		variable, err = b.startPods(ctx, image)
-	}
-	return variable, func() {
-		if b.server != nil {
-			b.server.Stop(10 * time.Second)
-		}
-	}, err
 }
