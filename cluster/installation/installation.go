@@ -39,6 +39,9 @@ type Options struct {
 	Node     bool      // Adds a node. Requires isolated namespaces; see package namespaces.
 	Still    bool      // Disables the CronJob controller when there is a node.
 
+	// Containers, if set, adds simulated containers to the recordings; see replay.Options.
+	Containers func(hour time.Time) []replay.Container
+
 	// Prometheus adds an empty Prometheus, whose URL the controller gets.
 	Prometheus bool
 
@@ -91,7 +94,7 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 		ControlPlane: true,
 		Borrowed:     o.Borrowed,
 		Postgres:     &postgres.Options{Progress: o.Progress},
-		Replay:       &replay.Options{Now: o.Now, Anchor: o.Anchor, Items: o.Items},
+		Replay:       &replay.Options{Now: o.Now, Anchor: o.Anchor, Items: o.Items, Containers: o.Containers},
 		Prometheus:   o.Prometheus,
 		Logs:         o.Dir,
 	}, o.Progress)

@@ -46,6 +46,9 @@ type Options struct {
 	// Items is the number of synthetic allocations added to each hour.
 	Items int
 
+	// Containers, if set, returns simulated containers to add to an hour.
+	Containers func(hour time.Time) []Container
+
 	// IgnoreFilter ignores the filter parameter, like OpenCost before 2025.
 	IgnoreFilter bool
 
@@ -214,9 +217,13 @@ func (h *Handler) writeHour(out io.Writer, t selection, hour time.Time) error {
 		}
 		return recordings[n].writeWith(w, hour, h.options.Items)
 	}
+	if h.options.Containers != nil {
+		all = withContainers(all, hour, h.options.Containers(hour))
+	}
+	unchanged := h.options.Items == 0 && h.options.Containers == nil && len(t.filter) == 0
 
 	switch {
-	case t.aggregate == byNamespace && recorded[byContainer][n] == detailOfNamespaces && h.options.Items == 0 && len(t.filter) == 0:
+	case t.aggregate == byNamespace && recorded[byContainer][n] == detailOfNamespaces && unchanged:
 		return h.recordings[byNamespace][0].writeTo(out, hour)
 	case t.aggregate == byNamespace:
 		return t.filter.writeNamespaces(out, hour, all)
