@@ -42,8 +42,8 @@ help: ## List the targets.
 ##@ Try and develop
 
 .PHONY: demo
-demo: harness ## Run an end-to-end demo that produces a bill (KEEP=1 leaves the cluster running).
-	@$(HARNESS) demo $(if $(KEEP),--keep)
+demo: harness ## Run an end-to-end demo that produces a bill and a PDF (V=1 prints every step; KEEP=1 keeps running, with twenty tenants).
+	@$(HARNESS) demo $(if $(KEEP),--keep) $(if $(filter-out 0,$(V)),--verbose)
 
 .PHONY: demo-catalog
 demo-catalog: harness ## Run a demo of the component catalog, up to a published release (KEEP=1 leaves the cluster running).

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/installation"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
@@ -14,11 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
-const (
-	actionTimeout = 3 * time.Minute
-	actionRetry   = 300 * time.Millisecond
-
-	catalogUsage = `
+const catalogUsage = `
 The cluster is still running. In another terminal:
 
   cd %s
@@ -31,7 +26,6 @@ The cluster is still running. In another terminal:
 Logs: %s
 To stop and remove everything: Ctrl-C here, or kill %d
 `
-)
 
 // A catalogDemo holds the state of one run of RunCatalog.
 type catalogDemo struct {
@@ -64,7 +58,7 @@ func RunCatalog(ctx context.Context, o Options) error {
 
 // withCatalog calls run with an empty catalog and registry. On failure it keeps the logs.
 func withCatalog(ctx context.Context, o Options, run func(*catalogDemo) error) (err error) {
-	d := &catalogDemo{printer: newPrinter(o.Out), project: project.Project{Root: o.Root, WorkDir: cmp.Or(o.WorkDir, o.Root), Provider: o.Provider}}
+	d := &catalogDemo{printer: newPrinter(o.Out, true), project: project.Project{Root: o.Root, WorkDir: cmp.Or(o.WorkDir, o.Root), Provider: o.Provider}}
 	if d.dir, err = statedir.Begin(d.project.WorkDir, "catalog"); err != nil {
 		return err
 	}
@@ -99,25 +93,22 @@ func (d *catalogDemo) start(ctx context.Context) error {
 
 func (d *catalogDemo) perform(ctx context.Context, a action) error {
 	d.command(a.command)
-	expected, deadline := regexp.MustCompile(a.await), time.Now().Add(actionTimeout)
-	for {
+	expected := regexp.MustCompile(a.await)
+	attempt := func() error {
 		output, err := d.shell(ctx, a.command)
-		if err == nil && !expected.MatchString(output) {
-			err = fmt.Errorf("its output does not match %s:\n%s", expected, output)
-		}
-		if err == nil {
-			d.output(output)
-			return nil
-		}
-		if a.await == "" || time.Now().After(deadline) {
+		switch {
+		case err != nil:
 			return fmt.Errorf("%s: %w", a.command, err)
+		case !expected.MatchString(output):
+			return fmt.Errorf("%s: its output does not match %s:\n%s", a.command, expected, output)
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(actionRetry):
-		}
+		d.output(output)
+		return nil
 	}
+	if a.await == "" {
+		return attempt()
+	}
+	return retry(ctx, attempt)
 }
 
 // shell runs a script against the test cluster, without the user's registry credentials.

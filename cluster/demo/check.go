@@ -28,7 +28,8 @@ func (d *demo) check(ctx context.Context) error {
 	if err := d.checkBatch(ctx, d.first.Add(exampleHour)); err != nil {
 		return err
 	}
-	return d.checkAll(ctx, s)
+	_, err = d.checkAll(ctx, s)
+	return err
 }
 
 // showCalculation prints and verifies the CPU charge of one full hour.
@@ -79,6 +80,8 @@ func (d *demo) showCalculation(ctx context.Context, s subscription, hour time.Ti
 	if got != want {
 		return fmt.Errorf("the charge of %s for cpuHour at %s is %d micros, want %d", child, hour.Format(time.RFC3339), got, want)
 	}
+	d.summarizef("At %s, %s used %s core hours at %s micros, and was charged %s %s.",
+		hour.Format("15:04"), child, exactDecimal(used), exactDecimal(price), currency(got), book.Spec.Currency)
 	return nil
 }
 
@@ -105,7 +108,7 @@ type key struct {
 	Source       string
 }
 
-// storedCharges returns the non-zero charges in micros.
+// storedCharges returns the non-zero charges of the quickstart's tenant, in micros.
 func (d *demo) storedCharges(ctx context.Context) (map[key]int64, error) {
 	var rows []struct {
 		Name, Source string
@@ -115,7 +118,7 @@ func (d *demo) storedCharges(ctx context.Context) (map[key]int64, error) {
 SELECT s.name, c.charge_source AS source, extract(epoch FROM c.window_start)::bigint AS hour, c.amount_micros AS micros
   FROM subscription_charges c
   JOIN subscriptions s ON s.cluster_id = c.cluster_id AND s.id = c.subscription_version_id
- WHERE c.amount_micros <> 0`)
+ WHERE c.amount_micros <> 0 AND s.namespace = '`+tenant+`'`)
 	stored := make(map[key]int64, len(rows))
 	for _, r := range rows {
 		stored[key{r.Name, r.Hour, r.Source}] = r.Micros
@@ -124,18 +127,18 @@ SELECT s.name, c.charge_source AS source, extract(epoch FROM c.window_start)::bi
 }
 
 // checkAll compares every stored charge with the independent calculation. The
-// child is a parameter because it may already be deleted.
-func (d *demo) checkAll(ctx context.Context, ofChild subscription) error {
+// child is a parameter because it may already be deleted. It returns the expected charges.
+func (d *demo) checkAll(ctx context.Context, ofChild subscription) (map[key]int64, error) {
 	ofParent, err := d.subscription(ctx, parent)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	last := d.Product.Now().Truncate(time.Hour)
 	want := map[key]int64{}
 	for _, s := range []subscription{ofParent, ofChild} {
 		bill, err := d.expectedBill(ctx, s, last)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, c := range bill {
 			want[key{c.Subscription, c.Hour.Unix(), c.Source}] = c.Micros
@@ -143,15 +146,14 @@ func (d *demo) checkAll(ctx context.Context, ofChild subscription) error {
 	}
 	stored, err := d.storedCharges(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := differences(want, stored); err != nil {
-		return fmt.Errorf("stored charges differ from the expected ones: %w", err)
+		return nil, fmt.Errorf("stored charges differ from the expected ones: %w", err)
 	}
 	d.blank()
-	d.printf("All %d charges were recalculated independently from OpenCost's responses:", len(stored))
-	d.printf("they agree to the micro.")
-	return nil
+	d.summarizef("All %d charges of %s were recalculated from OpenCost's responses: they agree to the micro.", len(stored), tenant)
+	return want, nil
 }
 
 // differences returns an error for each charge that is wrong, missing or

@@ -1,5 +1,5 @@
-// Package demo runs the provider end to end, from an empty cluster to a bill. Each
-// step prints the commands a user would run and verifies the results.
+// Package demo runs the provider end to end, from an empty cluster to a closed month.
+// Each step runs the commands that a user would, and verifies the results.
 //
 // Time is simulated (see package product), so hours pass without waiting.
 package demo
@@ -17,6 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/process"
+	"github.com/provider-finops/provider-finops/cluster/replay"
 )
 
 // Names used in examples/quickstart. parent and child are its two Subscriptions.
@@ -41,11 +42,24 @@ const (
 	release    = (runs + 1) * time.Hour
 )
 
+// Times that are relative to the start of the billed month, which has 31 days.
+const (
+	day       = 24 * time.Hour
+	firstHour = 14*day + 8*time.Hour
+	closeHour = 32*day + time.Hour // The grace period is over.
+	lastHour  = 48*day + 14*time.Hour
+)
+
+// backfill lets one collector run cover the longest jump of the clock.
+const backfill = "MAX_BACKFILL_HOURS=500"
+
 // Options configures Run.
 type Options struct {
 	Root string // Repository root.
 	Out  io.Writer
-	Keep bool // Leave everything running until the context ends.
+	Keep bool // Add the other tenants, and leave everything running until the context ends.
+
+	Verbose bool // Print every command and its output.
 
 	WorkDir  string // Parent of _output; defaults to Root.
 	Provider string // Path of provider-finops; built from Root if empty.
@@ -58,7 +72,12 @@ type demo struct {
 
 	project project.Project
 	dir     string    // State directory, with the programs and logs.
-	first   time.Time // First simulated hour.
+	month   time.Time // Start of the month that is closed.
+	first   time.Time // Hour in which the quickstart's Subscriptions are created.
+	keep    bool
+
+	ended subscription // The child, as it was before its finalizer was removed.
+	web   *web         // Nil unless the cluster is kept.
 }
 
 // Run runs the demo. On failure it keeps the logs and gives their location in the error.
@@ -75,7 +94,8 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	d := &demo{printer: newPrinter(o.Out), project: p, dir: dir, first: firstHour(time.Now())}
+	month := billedMonth(time.Now())
+	d := &demo{printer: newPrinter(o.Out, o.Verbose), project: p, dir: dir, month: month, first: month.Add(firstHour), keep: o.Keep}
 	defer d.close()
 	err = d.runSteps(ctx)
 	completed := err == nil
@@ -96,28 +116,39 @@ func Run(ctx context.Context, o Options) error {
 	return nil
 }
 
-// firstHour returns 08:00 UTC on the 15th of next month. That keeps the output
-// stable, avoids month boundaries and is later than any real timestamp.
-func firstHour(now time.Time) time.Time {
-	now = now.UTC()
-	return time.Date(now.Year(), now.Month()+1, 15, 8, 0, 0, 0, time.UTC)
+// billedMonth returns the start of the next January that is more than a day away and not
+// in a leap year. Every run thus bills months of the same lengths, and the simulated
+// time is later than any real timestamp.
+func billedMonth(now time.Time) time.Time {
+	for year := now.UTC().Add(day).Year() + 1; ; year++ {
+		if time.Date(year, time.December, 31, 0, 0, 0, 0, time.UTC).YearDay() == 365 {
+			return time.Date(year, time.January, 1, 0, 0, 0, 0, time.UTC)
+		}
+	}
 }
 
 func (d *demo) runSteps(ctx context.Context) error {
 	for _, step := range []struct {
-		title string
-		run   func(context.Context) error
+		title    string
+		run      func(context.Context) error
+		keepOnly bool
 	}{
-		{"Start a test cluster", d.startCluster},
-		{"Install the provider", d.install},
-		{"Subscribe a tenant", d.subscribe},
-		{fmt.Sprintf("Collect and charge %d hours", runs), d.advanceHours},
-		{"Rerun the last hour to check idempotency", d.repeat},
-		{"Inspect status and charges", d.showStatus},
-		{"Verify the charges", d.check},
-		{"Delete a Subscription", d.unsubscribe},
-		{"Show the bill", d.showMonthlyBill},
+		{title: "Start a test cluster", run: d.startCluster},
+		{title: "Install the provider", run: d.install},
+		{title: "Sign up the other tenants", run: d.signUp, keepOnly: true},
+		{title: "Subscribe a tenant", run: d.subscribe},
+		{title: fmt.Sprintf("Collect and charge %d hours", runs), run: d.advanceHours},
+		{title: "Rerun the last hour to check idempotency", run: d.repeat},
+		{title: "Inspect status and charges", run: d.showStatus},
+		{title: "Verify the charges", run: d.check},
+		{title: "Delete a Subscription", run: d.unsubscribe},
+		{title: "Close the month", run: d.closeMonth},
+		{title: "Begin the next month", run: d.beginNextMonth, keepOnly: true},
+		{title: "Show the bill", run: d.showMonthlyBill},
 	} {
+		if step.keepOnly && !d.keep {
+			continue
+		}
 		d.heading(step.title)
 		if err := step.run(ctx); err != nil {
 			return err
@@ -131,20 +162,23 @@ func (d *demo) startCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.Installation, err = installation.Start(ctx, installation.Options{
-		Root: d.project.Root, Dir: d.dir, Binary: binary,
-		Anchor:   d.first,
-		Progress: indented{d.out},
-	})
-	if err != nil {
+	o := installation.Options{Root: d.project.Root, Dir: d.dir, Binary: binary, Anchor: d.first, Progress: indented{d.out}}
+	if d.keep {
+		o.Containers = func(hour time.Time) []replay.Container { return containers(hour.Sub(d.month)) }
+	}
+	if d.Installation, err = installation.Start(ctx, o); err != nil {
 		return err
 	}
-	d.printf("Kubernetes, PostgreSQL and a server that replays recorded OpenCost responses are running on loopback.")
+	d.summarizef("Kubernetes, PostgreSQL and a server that replays recorded OpenCost responses are running on loopback.")
 	return nil
 }
 
 // close stops the cluster. It is idempotent.
 func (d *demo) close() {
+	if d.web != nil {
+		d.web.stop()
+		d.web = nil
+	}
 	if d.Installation != nil {
 		d.Stop()
 		d.Installation = nil

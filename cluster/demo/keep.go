@@ -8,36 +8,64 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/cluster/control"
+	"github.com/provider-finops/provider-finops/cluster/product"
 )
 
 // usageTemplate explains how to use the cluster after --keep.
 var usageTemplate = template.Must(template.New("usage").Parse(`
-The cluster is still running. In another terminal:
+The cluster is still running, at the simulated time {{.Now}}. In another terminal:
 
   cd {{.WorkDir}}
   eval "$({{.Harness}} attach demo)"   # configures kubectl, psql and harness
 
   kubectl get finops -A
-  kubectl finops bill --database
-  kubectl finops ui --database   # prints the URL of a web page with the bill
-  harness next-hour     # advance to the next full hour and run every CostJob
-  harness time +30m     # only advance the simulated time
-  psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'
-  curl '{{.OpenCost}}/allocation?window={{.Hour}}&step=1h&aggregate=namespace,pod,container'
+  kubectl finops bill -A --by account --forecast
+  kubectl finops explain --account atlas $MONTH
+  harness next-hour   # advance to the next full hour and run every CostJob
 
-The simulated time is {{.Now}} and advances in real time.
-There is no node, so pods never run and "kubectl wait" for a Pod or Deployment times out. Use
-next-hour to run the CronJobs. OpenCost reports the same few workloads every hour.
-kubectl shows ages based on simulated timestamps as <invalid>, because they are in the future.
-
-Logs of the controller and of each run: {{.Logs}}
-You can follow prices.md, collect.md, subscribe.md and verify.md of docs/guides here.
+docs/getting-started.md has more to try. There is no node, so no pods run.
+Manifests and logs: {{.Logs}}
 To stop and remove everything: Ctrl-C here, or kill {{.PID}}
-`))
+{{with .Page}}
+The web page: {{.}}
+{{end}}`))
+
+// beginNextMonth charges the first weeks after the closed month, and serves the reports.
+func (d *demo) beginNextMonth(ctx context.Context) error {
+	hour := d.month.Add(lastHour)
+	if err := d.collectAndCharge(ctx, hour); err != nil {
+		return err
+	}
+	if err := d.startWeb(ctx); err != nil {
+		return err
+	}
+	d.summarizef("Usage is charged until %s, and the billing API is available.", hour.Format("January 2, 15:04"))
+	return nil
+}
+
+// A keptProduct moves the clocks of the billing API and the page with the controller's.
+type keptProduct struct {
+	*product.Product
+
+	web *web
+}
+
+// MoveTo implements control.Product.
+func (k keptProduct) MoveTo(ctx context.Context, at time.Time) error {
+	if err := k.Product.MoveTo(ctx, at); err != nil {
+		return err
+	}
+	return k.web.restart(ctx)
+}
+
+// NextHour implements control.Product.
+func (k keptProduct) NextHour(ctx context.Context) (time.Time, []string, error) {
+	return product.NextHour(ctx, k, k.Kubectl)
+}
 
 // keepRunning prints usage instructions and serves control requests until ctx is cancelled.
 func (d *demo) keepRunning(ctx context.Context) error {
-	server, err := control.Serve(d.Product)
+	server, err := control.Serve(keptProduct{d.Product, d.web})
 	if err != nil {
 		return err
 	}
@@ -46,15 +74,15 @@ func (d *demo) keepRunning(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
-	if err := d.Publish(server.URL); err != nil {
+	variables := []string{"OPENCOST=" + d.Testbed.OpenCost, "MONTH=" + d.month.Format("2006-01")}
+	if err := d.PublishAt(d.dir, d.Testbed.Kubeconfig, d.Psql.DSN, server.URL, variables...); err != nil {
 		return err
 	}
 	if err := usageTemplate.Execute(d.out, map[string]any{
 		"WorkDir": d.project.WorkDir, "Harness": harness,
-		"OpenCost": d.Testbed.OpenCost,
-		"Hour":     d.first.Format(time.RFC3339) + "," + d.first.Add(time.Hour).Format(time.RFC3339),
-		"Now":      d.Product.Now().Format(time.RFC3339),
-		"Logs":     d.dir, "PID": os.Getpid(),
+		"Page": d.web.url,
+		"Now":  d.Product.Now().Format(time.RFC3339),
+		"Logs": d.dir, "PID": os.Getpid(),
 	}); err != nil {
 		return fmt.Errorf("cannot print usage instructions: %w", err)
 	}

@@ -7,30 +7,44 @@ import (
 	"time"
 )
 
-// A printer formats the demo's headings, commands and output.
+// A printer formats the demo's headings, commands and output. Only headings and
+// summaries are printed unless it is verbose.
 type printer struct {
-	out   io.Writer
-	began time.Time
-	step  int
+	out     io.Writer
+	details io.Writer // Discards unless verbose.
+	began   time.Time
+	step    int
 }
 
-func newPrinter(out io.Writer) *printer { return &printer{out: out, began: time.Now()} }
+func newPrinter(out io.Writer, verbose bool) *printer {
+	p := &printer{out: out, details: io.Discard, began: time.Now()}
+	if verbose {
+		p.details = out
+	}
+	return p
+}
 
 // heading starts the next numbered step.
 func (s *printer) heading(title string) {
 	s.step++
-	_, _ = fmt.Fprintf(s.out, "\n== %d. %s  [%s]\n", s.step, title, time.Since(s.began).Round(100*time.Millisecond))
+	s.blank()
+	_, _ = fmt.Fprintf(s.out, "== %d. %s  [%s]\n", s.step, title, time.Since(s.began).Round(100*time.Millisecond))
 }
 
-func (s *printer) blank() { _, _ = fmt.Fprintln(s.out) }
+// summarizef prints the result of a step.
+func (s *printer) summarizef(format string, args ...any) {
+	_, _ = fmt.Fprintf(s.out, "   "+format+"\n", args...)
+}
+
+func (s *printer) blank() { _, _ = fmt.Fprintln(s.details) }
 
 func (s *printer) printf(format string, args ...any) {
-	_, _ = fmt.Fprintf(s.out, "   "+format+"\n", args...)
+	_, _ = fmt.Fprintf(s.details, "   "+format+"\n", args...)
 }
 
 // command prints a command after a shell prompt.
 func (s *printer) command(command string) {
-	_, _ = fmt.Fprintf(s.out, "\n   $ %s\n", strings.ReplaceAll(command, "\n", "\n     "))
+	_, _ = fmt.Fprintf(s.details, "\n   $ %s\n", strings.ReplaceAll(command, "\n", "\n     "))
 }
 
 func (s *printer) output(text string) {
@@ -38,6 +52,6 @@ func (s *printer) output(text string) {
 		return
 	}
 	for line := range strings.Lines(strings.TrimRight(text, "\n") + "\n") {
-		_, _ = fmt.Fprint(s.out, "     "+line)
+		_, _ = fmt.Fprintln(s.details, strings.TrimRight("     "+line, " \n"))
 	}
 }

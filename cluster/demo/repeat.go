@@ -37,7 +37,7 @@ func (d *demo) repeat(ctx context.Context) error {
 		}
 		rows += after[i].Rows
 	}
-	d.printf("None of the %d rows in %d tables was rewritten.", rows, len(tables))
+	d.summarizef("None of the %d rows in %d tables was rewritten.", rows, len(tables))
 	return nil
 }
 

@@ -6,6 +6,8 @@ import (
 	"time"
 )
 
+const waitForCronJobs = "wait --for=create cronjobs/" + allocationJob + "-cronjob cronjobs/" + chargeJob + "-cronjob -n " + platformNamespace + " --timeout=180s"
+
 // install applies the CRDs and RBAC and starts the controller.
 func (d *demo) install(ctx context.Context) error {
 	if err := d.kubectl(ctx, "apply -f package/crds -f cluster/install/access -f package/rbac/target-reader.yaml"); err != nil {
@@ -18,31 +20,52 @@ func (d *demo) install(ctx context.Context) error {
 		return err
 	}
 	at := d.first.Add(activation)
-	if err := d.Product.MoveTo(ctx, at); err != nil {
+	if d.keep {
+		at = d.month.Add(-time.Hour)
+	}
+	if err := d.startController(ctx, at); err != nil {
 		return err
 	}
 	if err := d.RegisterWebhooks(ctx); err != nil {
 		return err
 	}
 	d.blank()
-	d.printf("The controller and its webhooks are ready. The simulated clock starts at %s.", at.Format(time.RFC3339))
+	d.summarizef("The controller and its webhooks are ready. The simulated clock starts at %s.", at.Format(time.RFC3339))
 	return nil
+}
+
+func (d *demo) startController(ctx context.Context, at time.Time) error {
+	d.Product.Uninstall() // Otherwise each of the next two calls would start it.
+	if err := d.Product.Configure(ctx, []string{backfill}); err != nil {
+		return err
+	}
+	if err := d.Product.MoveTo(ctx, at); err != nil {
+		return err
+	}
+	return d.Product.Install(ctx)
 }
 
 // subscribe applies the quickstart and waits until its objects are ready.
 func (d *demo) subscribe(ctx context.Context) error {
-	for _, command := range []string{
-		"apply -f " + quickstart,
+	err := d.kubectl(ctx,
+		"apply -f "+quickstart,
 		"wait --for=condition=Ready finopsproviders/default --timeout=180s",
-		"wait --for=condition=Active pricebooks/tariff-2026 -n " + platformNamespace + " --timeout=180s",
-		"wait --for=condition=Ready offerings --all -n " + catalogue + " --timeout=180s",
-		"wait --for=condition=Active " + subscriptionKind + " --all -n " + tenant + " --timeout=180s",
-		"wait --for=create cronjobs/" + allocationJob + "-cronjob cronjobs/" + chargeJob + "-cronjob -n " + platformNamespace + " --timeout=180s",
-	} {
-		if err := d.kubectl(ctx, command); err != nil {
-			return err
-		}
+		"wait --for=condition=Active pricebooks/tariff-2026 -n "+platformNamespace+" --timeout=180s",
+		"wait --for=condition=Ready offerings --all -n "+catalogue+" --timeout=180s",
+		"wait --for=condition=Active "+subscriptionKind+" --all -n "+tenant+" --timeout=180s",
+		waitForCronJobs,
+	)
+	if err != nil {
+		return err
 	}
+	if err := d.apply(ctx, "account.yaml"); err != nil {
+		return err
+	}
+	if err := d.kubectl(ctx, "wait --for=condition=Ready billingaccounts/"+tenant+" --timeout=180s"); err != nil {
+		return err
+	}
+	d.blank()
+	d.summarizef("With %s, %s has the Subscription %s and its child %s.", quickstart, tenant, parent, child)
 	return nil
 }
 
@@ -55,6 +78,7 @@ func (d *demo) advanceHours(ctx context.Context) error {
 			return err
 		}
 	}
+	d.summarizef("Each hour, one collector stored OpenCost's usage and the other charged fees and usage.")
 	return nil
 }
 
@@ -71,7 +95,7 @@ func (d *demo) runCollectors(ctx context.Context, hour time.Time) error {
 			return err
 		}
 	}
-	d.printf("%s  %s, %s: done", hour.Format("15:04"), allocationJob, chargeJob)
+	d.printf("%s  %s, %s: done", hour.Format("Jan 2 15:04"), allocationJob, chargeJob)
 	return nil
 }
 
@@ -91,7 +115,11 @@ func (d *demo) showStatus(ctx context.Context) error {
 	if err := d.showCosts(ctx); err != nil {
 		return err
 	}
-	return d.showCharges(ctx)
+	if err := d.showCharges(ctx); err != nil {
+		return err
+	}
+	d.summarizef("Both Subscriptions report the cost of the hour, day and month in status.costs.")
+	return nil
 }
 
 // unsubscribe deletes the child Subscription. Its finalizer holds it until the
@@ -111,8 +139,8 @@ func (d *demo) unsubscribe(ctx context.Context) error {
 	if err := d.kubectl(ctx, "get "+object+` -o jsonpath={range.status.conditions[*]}{.type}={.status}{"\t"}{.reason}{"\t"}{.message}{"\n"}{end}`); err != nil {
 		return err
 	}
-	ended, err := d.subscription(ctx, child)
-	if err != nil {
+	var err error
+	if d.ended, err = d.subscription(ctx, child); err != nil {
 		return err
 	}
 	d.blank()
@@ -123,22 +151,29 @@ func (d *demo) unsubscribe(ctx context.Context) error {
 	if err := d.kubectl(ctx, "wait --for=delete "+object+" --timeout=180s"); err != nil {
 		return err
 	}
-	if err := d.showFinalCharges(ctx, ended); err != nil {
+	if err := d.showFinalCharges(ctx, d.ended); err != nil {
 		return err
 	}
-	return d.checkAll(ctx, ended)
+	d.summarizef("%s was deleted at %s. Its finalizer was removed at %s, once its charges were final.",
+		child, d.first.Add(deletion).Format("15:04"), d.first.Add(release).Format("15:04"))
+	return nil
 }
 
-// kubectl runs a command, split at spaces, and prints it with its output.
-func (d *demo) kubectl(ctx context.Context, command string) error {
-	shown := command
-	if strings.ContainsAny(command, "{?") {
-		shown = quoted(command)
+// kubectl runs commands, split at spaces, and prints each with its output.
+func (d *demo) kubectl(ctx context.Context, commands ...string) error {
+	for _, command := range commands {
+		shown := command
+		if strings.ContainsAny(command, "{?") {
+			shown = quoted(command)
+		}
+		d.command("kubectl " + shown)
+		text, err := d.Product.Kubectl.Run(ctx, strings.Fields(command)...)
+		d.output(text)
+		if err != nil {
+			return err
+		}
 	}
-	d.command("kubectl " + shown)
-	text, err := d.Product.Kubectl.Run(ctx, strings.Fields(command)...)
-	d.output(text)
-	return err
+	return nil
 }
 
 // quoted shell-quotes the command's last argument.

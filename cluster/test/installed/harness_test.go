@@ -2,6 +2,8 @@ package installed
 
 import (
 	"bufio"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -39,11 +41,25 @@ func TestConformanceReleaseBinaries(t *testing.T) {
 	t.Run("KeptDemo", func(t *testing.T) {
 		user := userRepository(t)
 		output := keepDemo(t, user.command(t, harness, "demo", "--keep", provider))
+		_, lastStep, _ := strings.Cut(output, "$ kubectl finops bill")
+		wantMatch(t, lastStep, `(?s)\bbrasserie +250\.00 EUR.*\bmueller +500\.00 EUR`) // Their minimums.
+		wantMatch(t, user.run(t, "head", "-c5", "_output/demo-statements.pdf"), `^%PDF-`)
+
 		// The parent Subscription is listed above its child.
 		const bill = `acme-platform .*\d\.\d\d.*\n.*acme-web .*\d\.\d\d`
-		_, lastStep, _ := strings.Cut(output, "$ kubectl finops bill")
-		wantMatch(t, lastStep, bill)
-		wantMatch(t, user.run(t, "sh", "-ec", `eval "$("$0" attach)"; kubectl finops bill --database`, harness), bill)
+		wantMatch(t, user.run(t, "sh", "-ec", `eval "$("$0" attach)"; harness next-hour; kubectl finops bill -n acme --period $MONTH`, harness), bill)
+
+		// The page keeps its address, and follows the clock.
+		response, err := http.Get(regexp.MustCompile(`http://\S+`).FindString(output) + "context")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = response.Body.Close() }()
+		body, err := io.ReadAll(response.Body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		wantMatch(t, string(body), `-02-18T15:`)
 	})
 
 	t.Run("OwnSuites", func(t *testing.T) {
@@ -68,7 +84,7 @@ func TestConformanceGoInstall(t *testing.T) {
 	user.env = append(user.env, "PATH="+bin+":"+os.Getenv("PATH"))
 
 	t.Run("Demo", func(t *testing.T) {
-		wantMatch(t, user.run(t, harness, "demo"), `(?s)they agree to the micro.*Show the bill.*acme-web [^\n]*\d\.\d\d`)
+		wantMatch(t, user.run(t, harness, "demo"), `(?s)they agree to the micro.*Show the bill.*acme [^\n]*\d\.\d\d`)
 	})
 
 	// Neither test case has a step 00. The failure's reason follows the summary.
@@ -96,10 +112,10 @@ func keepDemo(t *testing.T, demo *exec.Cmd) string {
 	t.Cleanup(func() { _ = demo.Wait() }) // Reports only the cancelled context.
 	var output strings.Builder
 	for lines := bufio.NewScanner(stdout); lines.Scan(); {
-		if strings.HasPrefix(lines.Text(), "The cluster is still running") {
+		output.WriteString(lines.Text() + "\n")
+		if strings.HasPrefix(lines.Text(), "The web page") {
 			return output.String()
 		}
-		output.WriteString(lines.Text() + "\n")
 	}
 	t.Fatalf("the demo exited:\n%s", &output)
 	return ""

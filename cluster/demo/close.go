@@ -1,0 +1,70 @@
+package demo
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// closeMonth charges the rest of the month, closes it and checks the statements.
+func (d *demo) closeMonth(ctx context.Context) error {
+	hour := d.month.Add(closeHour)
+	d.printf("One run of each collector catches up on the rest of the month:")
+	if err := d.collectAndCharge(ctx, hour); err != nil {
+		return err
+	}
+	charges, err := d.checkAll(ctx, d.ended)
+	if err != nil {
+		return err
+	}
+	if d.keep && d.hasPlugin() {
+		err := d.finops(ctx, "adjust", "--database", "--id=incident-2041", "--reason=Service credit for the outage on 20 January",
+			"--subscription=atlas/business", "--period=last-month", "--kind=credit", "--amount=-75.00", "--currency=EUR")
+		if err != nil {
+			return err
+		}
+	}
+	err = d.finops(ctx, "close", "--database", "--period=last-month", "--number-prefix=INV", "--issuer=Example Platform Services GmbH",
+		"--issuer-address=Musterweg 12", "--issuer-address=20095 Hamburg", "--issuer-email=billing@platform.example.com")
+	if err != nil {
+		return err
+	}
+	return d.checkStatements(ctx, charges)
+}
+
+// checkStatements checks that every tenant has a statement, and that the quickstart's
+// has the rounded sum of its expected charges.
+func (d *demo) checkStatements(ctx context.Context, charges map[key]int64) error {
+	var statements []struct {
+		Number, Account string
+		Micros          int64
+	}
+	if err := d.Psql.Rows(ctx, &statements, "SELECT number, account, total_micros AS micros FROM statements ORDER BY account <> '"+tenant+"'"); err != nil {
+		return err
+	}
+	tenants := 1
+	if d.keep {
+		tenants += len(customers)
+	}
+	if len(statements) != tenants {
+		return fmt.Errorf("the close issued %d statements, want %d", len(statements), tenants)
+	}
+	got, want := statements[0], expectedTotal(charges, d.month)
+	if got.Account != tenant || got.Micros != want {
+		return fmt.Errorf("statement %s bills %q %d micros, want %q and %d", got.Number, got.Account, got.Micros, tenant, want)
+	}
+	d.summarizef("%s is closed, and statement %s has the expected total.", d.month.Format("January 2006"), got.Number)
+	return nil
+}
+
+// expectedTotal returns the sum of a month's charges in micros, rounded to a cent.
+func expectedTotal(charges map[key]int64, month time.Time) int64 {
+	const cent = 10_000
+	var sum int64
+	for k, micros := range charges {
+		if k.Hour >= month.Unix() && k.Hour < month.AddDate(0, 1, 0).Unix() {
+			sum += micros
+		}
+	}
+	return (sum + cent/2) / cent * cent
+}
