@@ -126,7 +126,7 @@ func TestFleet(t *testing.T) {
 		wantText(t, "0.000006 EUR of the total is provisional", run(0, "bill --fleet"))
 		for _, command := range []string{
 			"bill --from 2027-01-30 --to 2027-03 --by cluster,day,meter,subscription -o csv", "bill --by cluster --final-only -o csv",
-			"diff 2027-01 2027-02 --by cluster,namespace -o csv",
+			"diff 2027-01 2027-02 --by cluster,namespace -o csv", "bill --months 12 --by cluster,month --accrued -o csv",
 			"export --period 2027-01", "export --period 2027-01 -n globex --granularity month", "export --period 2027-02 --include-provisional",
 		} {
 			header, want, _ := strings.Cut(plugin(t, 0, eu.db.DSN, "eu-1", command), "\n")

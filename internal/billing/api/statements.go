@@ -22,6 +22,7 @@ func parseStatements(p *parameters) responder {
 		}
 		return respondFile(f, writeStatementPDF)
 	}
+	f.WithoutLines = optional(p, "lines", "true", oneOf("true", "false")) == "false"
 	return respondJSON(func(ctx context.Context, from Database) (any, error) {
 		list, err := from.Statements(ctx, f)
 		if err != nil {

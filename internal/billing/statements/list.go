@@ -21,6 +21,8 @@ type Filter struct {
 	Month  bill.Period
 
 	Account string // The name of a BillingAccount; see [report.Snapshot.Account].
+
+	WithoutLines bool // Leaves out the lines and steps, which are most of a large list.
 }
 
 // List returns the stored statements in scope, by number. It returns
@@ -51,6 +53,9 @@ func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Sta
 	for i := range all {
 		s := &all[i]
 		bySerial[s.Serial], s.Total = s, statement.Format(s.Rounded, s.Digits)
+	}
+	if f.WithoutLines {
+		return all, nil
 	}
 	type line struct {
 		statement.Line

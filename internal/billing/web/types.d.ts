@@ -13,8 +13,23 @@ interface CustomMeter {
   unit: string;
 }
 
-interface Summary {
+/** RFC 3339 times. The end is exclusive. */
+interface Interval {
+  from: string;
+  to: string;
+}
+
+interface Month {
+  month: string;
+  closed: boolean;
+  coverage: 'charged' | 'noCharges' | 'dropped';
+}
+
+interface Summary extends Interval {
   cluster: string;
+  closed?: boolean;
+  accrued?: boolean;
+  months?: Month[];
   total: Sums;
   provisional: Sums;
   forecast?: Sums;
@@ -81,6 +96,7 @@ interface Change {
 interface Diff extends Change {
   items: (Change & { keys: Keys })[];
   names: Record<string, string>;
+  periods?: { before: Interval; after: Interval };
 }
 
 interface StatementList {
@@ -94,7 +110,10 @@ interface Statement {
   closedAt: string;
   issuer: string;
   namespace: string;
-  namespaceUid: string | null;
+  issuerDetails?: { address?: string[]; email?: string; taxId?: string };
+  tenant?: string;
+  steps?: { description: string; amount: string; subtotal: string }[];
+  credits?: { id: string; grantedMicros: string; leftMicros: string; until?: string }[];
   account?: string;
   billTo?: { name?: string; address?: string[]; reference?: string; costCenter?: string; email?: string[] };
   currency: string;
@@ -117,6 +136,15 @@ interface StatementLine {
   offering: string;
   exactMicros: string;
   amount: string;
+  description?: string;
+  unit?: string;
+  notes?: string[];
+  prices?: LinePrice[];
+}
+
+interface LinePrice extends Interval {
+  quantity: string;
+  unitPrice: string | null;
 }
 
 interface Explanation {

@@ -7,6 +7,12 @@ import { Plugin, download, follow, loaded, navigate, open, read, show, stopAll, 
 const VIEWS = {
   overview: 'view=overview',
   tenants: 'view=overview&period=2027-01&stack=tenant',
+  namespace: 'view=overview&ns=payments',
+  range: 'view=overview&period=2026-12-20..2027-01-10',
+  trend: 'view=trend',
+  accounts: 'view=accounts',
+  workloads: 'view=workloads',
+  running: 'view=change',
   tree: 'view=tree&expand=all',
   groups: 'view=groups&by=subscription&where.tenant=payments',
   change: 'view=change&period=2027-01',
@@ -39,6 +45,13 @@ async function prepare() {
 /** Selects columns, counting from the end if negative, and sorts the rows. @param {string[][]} rows @param {...number} indexes */
 const columns = (rows, ...indexes) => rows.map((row) => indexes.map((i) => row.at(i))).sort();
 
+/** Returns the cells of a table's rows with all their decimals. @param {import('playwright-core').Page} page */
+const unrounded = (page, rows = 'tbody tr, tfoot tr') =>
+  page.locator(rows).evaluateAll((all) => all.map((row) => [...row.children].map((cell) => {
+    const [title, currency] = [cell.querySelector('[title]')?.getAttribute('title'), cell.querySelector('data small')?.textContent];
+    return !title ? cell.textContent.replace(/^–$/, '-') : currency && !title.endsWith(currency) ? `${title} ${currency}` : title;
+  })));
+
 /** Returns the cell of the TOTAL row. @param {string[][]} rows */
 const total = (rows, index = -1) => rows.at(-1)?.at(index);
 
@@ -47,7 +60,7 @@ test('figures equal those of the plugin', async (t) => {
   const january = await tenants.table('bill --period 2027-01');
   const forecast = await tenants.table('bill --by tenant --forecast');
   const { 'Month to date': toDate, Forecast, 'January 2027': before } = await tiles(page);
-  assert.deepEqual([toDate, Forecast, before], [total(forecast, -2), total(forecast), total(january)]);
+  assert.deepEqual([toDate, Forecast, before], [total(await tenants.table('bill --accrued')), total(forecast), total(january)]);
 
   await show(page, 'view=groups&by=tenant');
   assert.deepEqual(columns(await read(page), 0, 2, 3), columns(forecast, 0, 1, 2));
@@ -57,26 +70,67 @@ test('figures equal those of the plugin', async (t) => {
   assert.deepEqual(columns(tree.slice(0, -1), 0, 1, 3, 4), columns(january.slice(0, -1), 0, 1, 3, 4));
   assert.equal(total(tree), total(january));
 
-  for (const by of ['day', 'label:cost-center']) {
-    await show(page, `view=groups&period=2027-01&by=${by}`);
-    assert.deepEqual(columns(await read(page), 0, 2), columns(await tenants.table(`bill --period 2027-01 --by ${by}`), 0, 1));
-  }
+  await show(page, 'view=groups&period=2027-01&by=label:cost-center');
+  assert.deepEqual(columns(await read(page), 0, 2), columns(await tenants.table('bill --period 2027-01 --by label:cost-center'), 0, 1));
 
   await show(page, 'view=change&period=2027-01&by=namespace');
   assert.deepEqual(columns(await read(page), 0, 1, 2, 3), columns(await tenants.table('diff 2026-12 2027-01 --by namespace'), 0, 1, 2, 3));
 
   await show(page, 'view=statements');
-  assert.deepEqual(columns(await read(page, 'tbody tr'), 0, 1, -1), columns(await tenants.table('statements --period 2027-01'), 0, 2, -1));
+  assert.deepEqual(columns(await read(page, 'tbody tr'), 0, 1, -2), columns(await tenants.table('statements --period 2027-01'), 0, 2, -1));
 
   await show(page, 'view=explain&period=2027-01&subscription=search/search-postgres');
-  const [days, expected] = [await read(page), await tenants.table('explain search/search-postgres 2027-01')];
-  assert.deepEqual(days.map((row) => row.slice(1).sort()), expected.map((row) => row.slice(1).sort()));
+  const [days, expected] = [await unrounded(page), await tenants.table('explain search/search-postgres 2027-01')];
+  assert.deepEqual(days.map((row) => row.slice(1).sort()), expected.map((row) => row.slice(1).map((cell) => cell.replace(/^0$/, '-')).sort()));
+});
+
+test('the trend, the days and a range equal those of the plugin', async (t) => {
+  const page = await open(t, `${tenantsUI}#view=trend`);
+  const months = (await tenants.table('bill --months 3')).map((row) => row.at(-1));
+  assert.deepEqual((await read(page)).map((row) => row.slice(0, 3)),
+    [['February 2027', 'To date', months[2]], ['January 2027', 'Closed', months[1]], ['December 2026', 'Closed', months[0]], ['TOTAL', '', months[3]]]);
+
+  await follow(page, 'tbody a:text-is("January 2027")');
+  assert.equal(await page.locator('.heading .badge:visible').innerText(), 'Closed');
+  const fees = await page.evaluate(() => /** @type {number[]} */ (Object.values(Chart.instances).flatMap((c) => c.data.datasets).find((d) => d.label === 'Fee')?.data));
+  assert.ok(fees.length === 31 && Math.max(...fees) < 1.1 * Math.min(...fees), `The monthly fees are not spread: ${fees}`);
+  await follow(page, 'a:text-is("Show as table")');
+  assert.deepEqual((await read(page)).map((row) => row[2]), (await tenants.table('bill --period 2027-01 --by day --accrued')).map((row) => row[1]));
+  assert.equal(total(await read(page)), months[1]);
+
+  await navigate(page, () => page.getByRole('button', { name: 'Date range' }).click());
+  await navigate(page, () => page.getByLabel('First day').fill('2027-02-05'));
+  assert.match(await page.getByRole('alert').innerText(), /first day is after the last/);
+  await navigate(page, () => page.getByLabel('Last day').fill('2027-02-14'));
+  await follow(page, '#tab-overview');
+  const range = await tenants.table('diff 2027-01-26..2027-02-04 2027-02-05..2027-02-14 --accrued --by namespace');
+  const { TOTAL, '26 Jan – 4 Feb 2027': before } = await tiles(page);
+  assert.deepEqual([before, TOTAL, await page.locator('.heading .badge:visible').count()], [total(range, 1), total(range, 2), 0]);
+  await follow(page, '#tab-change');
+  assert.deepEqual(columns(await read(page), 0, 1, 2, 3), columns(range, 0, 1, 2, 3));
+
+  await navigate(page, () => page.getByRole('button', { name: 'Whole month' }).click());
+  assert.deepEqual((await read(page, 'thead tr', 'th'))[0].slice(1, 3), ['1–18 Jan 2027', '1–18 Feb 2027']);
+  assert.deepEqual(columns(await read(page), 0, 1, 2, 3), columns(await tenants.table('diff last-month this-month --same-days --by namespace'), 0, 1, 2, 3));
+});
+
+test('a namespace has its own page', async (t) => {
+  const page = await open(t, `${tenantsUI}#view=accounts&period=2027-01`);
+  await follow(page, 'tbody a:text-is("payments")');
+  const billed = total(await tenants.table('bill -n payments --period 2027-01'));
+  assert.deepEqual([await page.innerText('h1'), (await tiles(page)).TOTAL], ['Namespace payments', billed]);
+  assert.deepEqual(columns(await read(page, '.card:has(h2:text-is("Statements")) tbody tr'), 1, 3), columns(await tenants.table('statements -n payments'), 0, -1));
+  await follow(page, '#tab-trend');
+  assert.equal((await read(page))[0][2], billed);
+  assert.equal(await page.locator('#tab-accounts').count(), 0);
+  await follow(page, '#scope a');
+  assert.equal(await page.innerText('h1'), 'Overview');
 });
 
 test('the overview of a closed month accounts for the total of its statements', async (t) => {
   const page = await open(t, `${tenantsUI}#view=statements&period=2027-01`);
   const cents = (/** @type {unknown} */ text) => Math.round(parseFloat(String(text).replaceAll(',', '')) * 100);
-  const billed = cents(total(await read(page)));
+  const billed = cents(total(await read(page), -2));
   await show(page, 'view=overview&period=2027-01');
   const notice = page.locator('.notice', { hasText: 'January 2027 is closed.' });
   assert.match(await notice.innerText(), /Each is rounded separately/);
@@ -115,25 +169,26 @@ test('a click on a figure leads to the parts that add up to it', async (t) => {
   await follow(page, 'a:text-is("15 Jan 2027")');
   await follow(page, 'tr:has-text("10:00") a[href*=cpuHour]');
   const workloads = await unusual.table('explain acme/acme-web 2027-01-15T10 cpuHour');
-  assert.deepEqual(columns(await read(page), 0, 2, 3, 4, 5), columns(workloads, 0, 2, 5, 3, 4));
-  assert.match(await page.innerText('main'), /Rate × 1\.150/);
+  assert.deepEqual(columns(await unrounded(page), 0, 2, 3, 4, 5), columns(workloads, 0, 2, 5, 3, 4));
+  assert.match(await page.innerText('main'), /List price × 1\.150/);
 
   await show(page, 'period=2027-01');
   const position = await page.evaluate(() => {
-    const [chart] = Object.values(Chart.instances);
+    const chart = /** @type {import('chart.js').Chart} */ (Chart.getChart(/** @type {HTMLCanvasElement} */ (document.querySelector('canvas'))));
     const bar = /** @type {import('chart.js').BarElement} */ (chart.getDatasetMeta(chart.data.datasets.findIndex((d) => d.label === 'Fee')).data[20]);
     return /** @type {{x: number, y: number}} */ (bar.getCenterPoint());
   });
-  await navigate(page, () => page.click('canvas', { position }));
-  assert.equal(total(await read(page)), (await unusual.table('bill --period 2027-01-21 --by meter')).find(([meter]) => meter === 'subscription')?.[1]);
+  await navigate(page, () => page.locator('canvas').first().click({ position }));
+  assert.equal(total(await read(page)), (await unusual.table('bill --period 2027-01-21 --by meter --accrued')).find(([meter]) => meter === 'subscription')?.[1]);
 
   await show(page, 'view=statements');
   await follow(page, 'tr:has-text("sharing") a');
-  await follow(page, 'tr:has-text("Idle share, GPU") a');
+  await follow(page, 'tr:has-text("idle") a');
+  assert.doesNotMatch(await page.innerText('main'), /gpuHour|[0-9a-f]{8}-/);
   assert.equal((await tiles(page))['On the bill'], total(await unusual.table('bill --period 2027-01 -n sharing')));
   const [, share, idle, measured, billed] =
     String(await unusual.bytes('explain sharing/training 2027-01')).match(/(\S+ EUR) is billed .*cluster: (.+) idle, (.+) measured, (.+) billed/) ?? [];
-  assert.deepEqual(await read(page, '.card:has(h2:text("idle cost")) tbody tr'), [['GPU', idle, '30', measured, billed, share]]);
+  assert.deepEqual(await unrounded(page, '.card:has(h2:text("idle capacity")) tbody tr'), [['GPU', idle, '30', measured, billed, share]]);
 });
 
 test('downloads equal the files of the plugin', async (t) => {
@@ -145,7 +200,34 @@ test('downloads equal the files of the plugin', async (t) => {
   await show(page, 'view=groups&period=2027-01&by=label:team');
   assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('bill --period 2027-01 --by label:team -o csv')));
   await show(page, 'view=change&by=tenant');
-  assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('diff 2027-01 2027-02 --by tenant -o csv')));
+  assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('diff 2027-01 2027-02 --same-days --by tenant -o csv')));
+  await show(page, 'view=trend&stack=tenant');
+  assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('bill --months 12 --by tenant -o csv')));
+  await show(page, 'view=statements&period=2027-01');
+  for (const format of ['pdf', 'csv']) {
+    assert.deepEqual(await download(page, `Download all as ${format.toUpperCase()}`), await unusual.bytes(`statements --period 2027-01 -o ${format}`));
+  }
+  await follow(page, 'tbody a');
+  for (const format of ['pdf', 'csv']) {
+    assert.deepEqual(await download(page, `Download ${format.toUpperCase()}`), await unusual.bytes(`statements default-000001 -o ${format}`));
+  }
+});
+
+test('workloads equal those of the plugin', async (t) => {
+  const page = await open(t, `${unusualUI}#view=workloads&period=2027-01&ns=acme`);
+  const workloads = await unusual.table('bill -n acme --period 2027-01 --by workload');
+  const shown = (await read(page, 'tbody tr')).map((row) => [row[0].replace(/^(\S+) in ([^/]+)/, '$2/$1').replace(/^[A-Z][^/]*$/, (name) => `(${name.toLowerCase()})`), row.at(-1)]);
+  assert.deepEqual(shown.sort(), columns(workloads.slice(0, -1), 0, 1));
+  assert.equal((await tiles(page)).TOTAL, total(workloads));
+  const [[, , largest]] = await read(page);
+  await follow(page, 'tbody a');
+  assert.equal(total(await read(page)), largest);
+
+  await show(page, 'view=workloads&period=2027-01&by=usage-namespace');
+  const [[name, , amount]] = await read(page);
+  assert.equal(amount, (await unusual.table('bill --period 2027-01 --by usage-namespace')).find((row) => row[0] === name)?.[1]);
+  await follow(page, 'tbody a');
+  assert.equal(total(await read(page)), amount);
 });
 
 test('markup stays text, and amounts stay exact', async (t) => {
@@ -166,8 +248,8 @@ test('markup stays text, and amounts stay exact', async (t) => {
   await follow(page, 'tr:has-text("odd"):has-text("EUR") a');
   await isText('.paper strong');
   const lines = await unusual.table(`statements ${new URLSearchParams(page.url()).get('number')}`);
-  assert.deepEqual((await read(page)).map((row) => row.at(-1)), lines.map((row) => `${row.at(-1)} EUR`));
-  await follow(page, 'tr:has-text("Credit markup") a');
+  assert.deepEqual((await read(page, 'table:has(th:text-is("Item")) :is(tbody, tfoot) tr')).map((row) => row.at(-1)), lines.map((row) => `${row.at(-1)} EUR`));
+  await follow(page, 'tr:has-text("reference markup") a');
   await isText('td');
   assert.equal((await read(page))[0][2], '-2.01 EUR');
   assert.equal((await tiles(page))['On the bill'], amounts);
@@ -185,15 +267,15 @@ test('custom meters have their titles, classes and colors', async (t) => {
   await follow(page, 'tr:has-text("(ssd)") a');
   await follow(page, 'tbody a');
   assert.equal(await page.getByLabel('Meter', { exact: false }).first().inputValue(), 'storage/ssd');
-  assert.equal(total(await read(page)), '30.001176 EUR');
+  assert.equal(total(await unrounded(page)), '30.001176 EUR');
 
   await show(page, 'view=explain&period=2027-01&subscription=acme/web&meter=storage');
-  assert.deepEqual((await read(page)).at(-1), ['TOTAL', '12.000000 EUR', '30.001176 EUR', '42.001176 EUR']);
+  assert.deepEqual((await read(page)).at(-1), ['TOTAL', '12.00 EUR', '30.00 EUR', '42.00 EUR']);
   assert.equal(await page.locator('main img, main b').count(), 0);
 
   await show(page, 'view=explain&period=2027-01-01T05&subscription=acme/web&meter=storage/ssd');
   const facts = Object.fromEntries(await read(page, '.facts div', 'dt, dd'));
-  assert.deepEqual([facts.Quantity, facts['Unit price']], ['3,100.123456… GiB-Hours', '0.000134408… EUR']);
+  assert.deepEqual([facts.Quantity, facts['Unit price']], ['3,100.123 GiB-Hours', '0.000134408… EUR']);
 });
 
 test('the keyboard operates the tree, and the URL keeps its state', async (t) => {
@@ -247,7 +329,7 @@ test('the page has loading, empty and error states', async (t) => {
   await page.unrouteAll();
   await page.getByRole('button', { name: 'Try again' }).click();
   await loaded(page);
-  assert.deepEqual([await page.locator('[role=alert]').count(), await page.locator('canvas:visible').count()], [0, 1]);
+  assert.deepEqual([await page.locator('[role=alert]').count(), await page.locator('canvas:visible').count()], [0, 2]);
 
   for (const [state, message] of Object.entries({
     'view=explain&subscription=no/such': /not found/, 'view=groups&by=color': /invalid key "color"/, 'period=2027-13': /2027-13.* is invalid/, 'view=x': /does not exist/,
@@ -275,6 +357,8 @@ test('-n limits the page, also through a kubeconfig', async (t) => {
 
 test('10,000 Subscriptions need a bounded DOM', async (t) => {
   const page = await open(t, `${largeUI}#stack=tenant`);
+  const requests = await page.evaluate(() => performance.getEntriesByType('resource').filter((entry) => /\/(bills|statements)\?/.test(entry.name)).length);
+  assert.equal(requests, 4);
   const isBounded = async () => assert.ok((await page.locator('*').count()) < 2000);
   assert.equal((await tiles(page))['Month to date'], '500050.00 EUR'); // 0.01 × (1 + … + 10,000)
   assert.equal(await page.locator('.legend li').last().locator('.muted').innerText(), '993 other tenants');
@@ -292,25 +376,33 @@ test('10,000 Subscriptions need a bounded DOM', async (t) => {
 test('an account has its own bill, contract and statement', async (t) => {
   const plugin = new Plugin(variable('ACCOUNTS_DSN'));
   await plugin.bytes('close --period 2027-01 --allow HoursMissing,ChargesNotFinal');
-  const page = await open(t, `${(await plugin.serve()).url}#view=groups&by=account&period=2027-01`);
+  const page = await open(t, `${(await plugin.serve()).url}#view=accounts&period=2027-01`);
   const screenshot = (/** @type {string} */ name) => variable('SCREENSHOTS') && page.screenshot({ path: `${variable('SCREENSHOTS')}/account-${name}.png`, fullPage: true });
-  assert.deepEqual(columns(await read(page), 0, 2), [['TOTAL', '80.00 EUR'], ['acme', '30.00 EUR'], ['globex', '50.00 EUR']]);
+  await screenshot('list');
+  assert.deepEqual(columns(await read(page), 0, 3), [['TOTAL', '80.00 EUR'], ['acme', '30.00 EUR'], ['globex', '50.00 EUR']]);
   await follow(page, 'tbody a:text-is("acme")');
   assert.equal((await tiles(page)).TOTAL, '30.00 EUR');
+  await screenshot('overview');
 
   await follow(page, '#tab-tree');
   assert.deepEqual((await read(page)).map((row) => row.at(-1)), ['170.00', '50.00', '40.00', '-10.00', '-100.00', '-120.00', '30.00'].map((n) => `${n} EUR`));
   assert.equal(String(await download(page, 'Download CSV')), String(await plugin.bytes('bill --account acme --period 2027-01 -o csv')));
   await screenshot('tree');
   await follow(page, 'tbody a:text-is("Discount contract")');
-  assert.deepEqual((await read(page))[3], ['Discount contract', '10% of 100.000000', '-10.000000 EUR', '110.000000 EUR']);
+  assert.deepEqual((await read(page))[3], ['Discount contract', '10% of 100.00', '-10.00 EUR', '110.00 EUR']);
   await screenshot('contract');
 
   await follow(page, '#tab-statements');
   await follow(page, 'tbody a');
   assert.match(await page.locator('.facts').innerText(), /<b>Acme<\/b> GmbH\s*Hauptstrasse 1[^]*PO-4711/);
-  assert.deepEqual((await read(page)).map((row) => row[3]).slice(1, -1),
-    ['storage (ssd)', 'Monthly terms, CPU', 'CPU', 'Monthly terms, CPU', 'Discount contract', 'Shortfall to the minimum', 'Prepaid credit starter']);
+  /** @type {Statement} */
+  const statement = JSON.parse(String(await plugin.bytes('statements --account acme -o json'))).statements[0];
+  const lines = await page.locator('table').first().locator('tbody tr').allInnerTexts();
+  assert.equal(lines.length, statement.lines.length);
+  for (const [i, { description = 'missing', notes = [], unit = '', amount }] of statement.lines.entries()) {
+    for (const text of [description, ...notes, unit, amount]) assert.ok(lines[i].includes(text), `${lines[i]} lacks ${text}`);
+  }
+  assert.deepEqual((await read(page, 'table:has(th:text-is("Left")) tbody tr')).map((row) => row.at(-1)), ['0.00 EUR']);
   await screenshot('statement');
   await follow(page, '#scope a');
   assert.equal((await tiles(page)).TOTAL, '80.00 EUR');
@@ -329,8 +421,9 @@ test('every view fits a phone, in both themes', async (t) => {
   await page.setViewportSize({ width: 360, height: 740 });
   for (const state of Object.values(VIEWS)) {
     await show(page, state);
-    const overflowing = await page.locator('html, .card, .tile').evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).length);
-    assert.deepEqual([overflowing, await page.getByRole('alert').count()], [0, 0], state);
+    const overflowing = await page.locator('html, .card, .tile').evaluateAll((all) => all.filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent.trim().slice(0, 60)));
+    assert.deepEqual([overflowing, await page.getByRole('alert').count()], [[], 0], `${state}: ${overflowing}`);
+    assert.doesNotMatch(await page.innerText('main'), /[0-9a-f]{8}-[0-9a-f]{4}|cpuHour|Released|BillingAccount/, state);
   }
 });
 
@@ -347,6 +440,7 @@ test('printing shows all rows and no controls', async (t) => {
 if (variable('SCREENSHOTS')) {
   const urls = Object.entries(VIEWS).map(([name, state]) => [name, `${tenantsUI}#${state}`]);
   urls.push(['meters', `${customUI}#period=2027-01`], ['classes', `${customUI}#view=explain&period=2027-01&subscription=acme/web&meter=storage`]);
+  urls.push(['usage', `${unusualUI}#view=workloads&period=2027-01`]);
   for (const [name, url] of [...urls, ['hour', `${unusualUI}#view=explain&subscription=acme/acme-web&period=2027-01-15T10`]]) {
     test(`screenshots of ${name}`, async (t) => {
       const page = await open(t, url);

@@ -1,5 +1,5 @@
 -- Twenty invented tenants, charged from December 2026 until noon on 19 February 2027. Usage
--- has a row every six hours, to keep the test short.
+-- has a row every six hours, to keep the test short. The database's fee is monthly, and the others are daily.
 CREATE TEMPORARY TABLE members AS
 SELECT row_number() OVER (ORDER BY t.n, p.part) AS id, t.n, t.tenant, p.part, p.offering, p.fee, p.cpu, p.ram, p.gpu, p.pv, p.net,
        md5(t.tenant || p.part)::uuid AS uid, md5(t.tenant || p.parent)::uuid AS parent_uid,
@@ -11,7 +11,7 @@ SELECT row_number() OVER (ORDER BY t.n, p.part) AS id, t.n, t.tenant, p.part, p.
   FROM unnest('{payments,search,checkout,analytics,logistics,identity,catalog,mobile,assistant,support,marketing,
                 warehouse,vantage,pricing,reviews,messaging,fraud,partners,intranet,research}'::text[]) WITH ORDINALITY AS t (tenant, n)
   JOIN (VALUES ('platform', NULL,       '',     'platform-standard', 12,  70, 260, 0, 900,  4,   1),
-               ('postgres', 'platform', '',     'managed-postgres',  6,   16, 96,  0, 4000, 0,   2),
+               ('postgres', 'platform', '',     'managed-postgres',  186, 16, 96,  0, 4000, 0,   2),
                ('backup',   'postgres', '',     'database-backup',   1.5, 0,  0,   0, 6000, 0,   6),
                ('staging',  'platform', '-dev', 'platform-basic',    3,   20, 64,  0, 0,    0.5, 4),
                ('training', 'platform', '',     'gpu-pool',          5,   8,  48,  2, 0,    0,   9)
@@ -20,7 +20,8 @@ SELECT row_number() OVER (ORDER BY t.n, p.part) AS id, t.n, t.tenant, p.part, p.
 INSERT INTO offerings (cluster_id, id, generation, valid_from, uid, namespace, name, content_hash, spec) OVERRIDING SYSTEM VALUE
 SELECT 'default', id, 1, activated_at, md5(offering || currency)::uuid, 'catalogue', offering, id,
        jsonb_build_object('pricing', jsonb_build_object('subscriptionFee',
-           jsonb_build_object('tickAlignment', 'DayBoundary', 'period', '1', 'priceMicros', (fee * 1e6)::bigint, 'currency', currency)))
+           jsonb_build_object('tickAlignment', CASE part WHEN 'postgres' THEN 'MonthBoundary' ELSE 'DayBoundary' END, 'period', '1',
+                              'priceMicros', (fee * 1e6)::bigint, 'currency', currency)))
   FROM members;
 
 INSERT INTO subscriptions (cluster_id, id, generation, valid_from, activated_at, deactivated_at, uid, parent_uid, namespace, name,
@@ -41,7 +42,9 @@ SELECT 'default', uid, id, id, h, h + '1h', h, h, meter, quantity, price, floor(
        -- Usage has a trend, quiet weekends and noise.
        LATERAL (SELECT 6 * size * (1 + extract(epoch FROM h - '2027-01-01') / 86400 * (n * 7 % 9 - 3) / 900)) AS t (trend),
        LATERAL (SELECT trend * CASE WHEN extract(isodow FROM h) > 5 THEN 0.62 ELSE 1 END * (0.7 + get_byte(sha256((tenant || h::date)::bytea), 0) / 425.0)) AS l (load),
-       LATERAL (VALUES ('subscription', CASE extract(hour FROM h) WHEN 23 THEN 1 ELSE 0 END, (fee * 1e6)::bigint),
+       LATERAL (SELECT CASE WHEN extract(hour FROM h) <> 23 THEN 0 WHEN part <> 'postgres' THEN 1 WHEN extract(day FROM h + '1h') <> 1 THEN 0
+                            ELSE least(1, extract(epoch FROM h + '1h' - activated_at) / 2629800) END) AS f (ticks),
+       LATERAL (VALUES ('subscription', ticks, (fee * 1e6)::bigint),
                        ('cpuHour', round(cpu * load, 3), 35650), ('ramGbHour', round(ram * (load + trend) / 2, 3), 4830),
                        ('gpuHour', round(gpu * load, 3), 1092500), ('pvGbHour', round(pv * trend, 3), 63),
                        ('networkGb', round(net * load, 3), 92000)) AS c (meter, quantity, price)

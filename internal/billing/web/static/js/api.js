@@ -1,18 +1,22 @@
 // Requests reports from kubectl finops ui. URLs are relative, so they carry its token.
 
 import { addMeters, capitalized } from './names.js';
-import { MONTH } from './periods.js';
+import { DAY, MONTH, rangeOf } from './periods.js';
 import { send, withScope } from './scope.js';
 
 const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
-const CACHE_SIZE = 12;
+const CACHE_SIZE = 16;
 const CACHE_MILLISECONDS = 60_000;
+const NO_FORECAST = ['day', 'workload', 'usage-namespace'];
 
 /** The billing clock, the namespaces of -n or null for all, and the value of --account. */
 export const context = { now: '', namespaces: /** @type {string[] | null} */ (null), account: '' };
 
-/** The BillingAccount whose reports are requested, and what to call if a response leaves accounts out. */
-export const accounts = { selected: '', onOmitted() {} };
+/** The BillingAccount or else the namespace whose reports are requested, and what to call if a response leaves accounts out. */
+export const accounts = { selected: '', namespace: '', onOmitted() {} };
+
+/** The latest month that a response has reported as closed, and what to call when it changes. */
+export const closed = { through: '', onChange() {} };
 
 /** @type {Map<string, {expires: number, body: any}>} */
 const cache = new Map();
@@ -41,13 +45,14 @@ export function cancelReports() {
 /** @param {string} resource @param {Query} query */
 function url(resource, { namespace, ...query }) {
   let path = PREFIX;
+  if (!query.subscription) namespace ||= accounts.namespace;
   if (accounts.selected && !namespace && !query.subscription) {
     path += `/billingaccounts/${encodeURIComponent(accounts.selected)}`;
   } else if (!context.namespaces) {
     query.namespace = namespace;
   } else if (namespace) {
     // On the cluster-wide path, the filter would need access to all namespaces.
-    if (!context.namespaces.includes(namespace)) throw new ReportError(`The namespace ${namespace} is not selected. Add it to -n.`);
+    if (!context.namespaces.includes(namespace)) throw new ReportError(`The namespace ${namespace} is not selected for this page.`);
     path += `/namespaces/${namespace}`;
   }
   return `${path}/${resource}?${new URLSearchParams(Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : [])))}`;
@@ -76,9 +81,18 @@ async function report(resource, query) {
   if (cached && cached.expires > Date.now()) return cached.body;
   const body = await request(address, (response) => (resource === 'exports' ? response.text() : response.json()), requests.signal);
   addMeters(body.customMeters);
+  noteClosed(body);
   cache.set(address, { expires: Date.now() + CACHE_MILLISECONDS, body });
   if (cache.size > CACHE_SIZE) cache.delete([...cache.keys()][0]);
   return body;
+}
+
+/** @param {Partial<Summary & StatementList>} body */
+function noteClosed({ lastClosed, months = [], to, closed: isClosed }) {
+  const latest = lastClosed ?? (isClosed && to ? rangeOf({ from: to, to }).slice(-DAY, -3) : months.findLast((m) => m.closed)?.month) ?? '';
+  if (latest <= closed.through) return;
+  closed.through = latest;
+  closed.onChange();
 }
 
 /** @param {string} period */
@@ -90,7 +104,7 @@ export const isCurrentMonth = (period) => period === context.now.slice(0, MONTH)
  * @param {Query} query
  */
 async function withForecast(query) {
-  if (!isCurrentMonth(query.period ?? '') || query.by?.split(',').includes('day')) return report('bills', query);
+  if (!isCurrentMonth(query.period ?? '') || query.accrued || query.months || query.by?.split(',').some((key) => NO_FORECAST.includes(key))) return report('bills', query);
   return report('bills', { ...query, forecast: 'true' }).catch((error) => {
     if (error.status !== 400) throw error;
     return report('bills', query);
@@ -121,5 +135,5 @@ export const getStatements = (query) => report('statements', query);
 /** @type {(query: Query) => Promise<string>} */
 export const getExportText = (query) => report('exports', query);
 
-/** Reads a whole export, so that a truncated one is never saved. @param {Query} query */
-export const getExportFile = (query) => request(url('exports', query), (response) => response.blob());
+/** Reads a whole file, so that a truncated one is never saved. @param {'exports' | 'statements'} resource @param {Query} query */
+export const getFile = (resource, query) => request(url(resource, query), (response) => response.blob());

@@ -1,7 +1,7 @@
 // Elements that show amounts.
 
 import { h } from './dom.js';
-import { currencies, exact, fraction, grouped, micros, percent, rounded } from './money.js';
+import { currencies, exact, fraction, grouped, micros, percent, quantity, rounded, unitPrice } from './money.js';
 
 /** @param {string} decimal @param {string} currency @param {string} [title] */
 export const amount = (decimal, currency, title) => h('data', { value: decimal, title }, grouped(decimal), ' ', h('small', {}, currency));
@@ -22,8 +22,14 @@ export function figure(sums = {}, href, { signed, unrounded } = {}) {
   return href ? h('a', { class: 'figure', href }, lines) : h('span', {}, lines);
 }
 
+/** Shows a rounded quantity, and the exact one on hover. @param {string | undefined} decimal @param {string} [unit] */
+export const measure = (decimal, unit) => (decimal ? h('span', { title: decimal }, quantity(decimal), unit && ` ${unit}`) : '–');
+
+/** @param {string} decimal @param {string} currency */
+export const price = (decimal, currency) => h('data', { value: decimal, title: decimal }, unitPrice(decimal, currency), ' ', h('small', {}, currency));
+
 /** @param {Sums} sums */
-export const provisionalNote = (sums) => (currencies(sums).length ? [figure(sums), ' may still change'] : 'No provisional charges');
+export const provisionalNote = (sums) => (currencies(sums).length ? [figure(sums), ' may still change'] : 'All charges are final');
 
 /** Shows a change in percent, in the lines of figure(delta). @param {Sums} delta @param {Sums} before */
 export const trend = (delta, before) =>
@@ -36,18 +42,25 @@ export const trend = (delta, before) =>
 /** @param {number} width From 0 to 1. @param {string} [kind] */
 export const bar = (width, kind) => h('span', { class: kind, style: `width: ${width * 100}%` });
 
-/** Returns a function that shows a row's share of the total. The largest row fills its bar. @param {Sums[]} rows @param {Sums} total */
-export function shareOf(rows, total) {
-  /** @type {Record<string, bigint>} */
-  const largest = {};
+/**
+ * Returns a function that shows a row's share of the positive rows, so that a credit cannot
+ * take one above 100%. The largest row fills its bar.
+ * @param {Sums[]} rows
+ */
+export function shareOf(rows) {
+  /** @type {Record<string, bigint>[]} */
+  const [largest, total] = [{}, {}];
   for (const row of rows) {
-    for (const c in row) if (micros(row, c) > (largest[c] ?? 0n)) largest[c] = micros(row, c);
+    for (const c in row) {
+      if (micros(row, c) > (largest[c] ?? 0n)) largest[c] = micros(row, c);
+      if (micros(row, c) > 0n) total[c] = (total[c] ?? 0n) + micros(row, c);
+    }
   }
   return (/** @type {Sums} */ row) =>
     currencies(row).map((c) =>
       h('div', { class: 'share' },
         h('span', { class: 'track open' }, bar(fraction(micros(row, c), largest[c] ?? 0n))),
-        h('span', {}, percent(micros(row, c), micros(total, c)) || '–')));
+        h('span', {}, micros(row, c) > 0n ? percent(micros(row, c), total[c]) : '–')));
 }
 
 /** @param {string} label @param {Content} value @param {Content} [note] */

@@ -3,14 +3,14 @@
 
 import { context } from './api.js';
 import { h } from './dom.js';
-import { account, filters, go, param, where } from './location.js';
+import { account, filters, go, namespace, param, where } from './location.js';
 import { keyName, meterName, sourceOf, valueName } from './names.js';
 import { card, chip, empty, select } from './widgets.js';
 
 const LABEL_KEYS = ['label', 'namespace-label'];
 
 /** Tenant is no default, because it depends on a label that a cluster may not use. */
-export const defaultKey = () => (context.namespaces && !account() ? 'subscription' : 'namespace');
+export const defaultKey = () => ((context.namespaces || namespace()) && !account() ? 'subscription' : 'namespace');
 
 export const selectedKey = () => param('by') || defaultKey();
 

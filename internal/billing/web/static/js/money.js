@@ -68,13 +68,31 @@ export function rounded(amount, currency) {
 export const grouped = (decimal) => decimal.replace(/\d+/, (whole) => whole.replace(/\B(?=(\d{3})+$)/g, ','));
 
 /**
- * Shortens a quantity or price to six decimals or, if it is smaller, to six significant digits.
+ * Shortens a price to six decimals or, if it is smaller, to six significant digits.
  * It truncates, like the reports, and marks that with an ellipsis.
  * @param {string} decimal
  */
-export function shortened(decimal) {
+function shortened(decimal) {
   const kept = decimal.match(/^-?0\.0*\d{0,6}|^-?\d+(\.\d{0,6})?/)?.[0] ?? decimal;
   return grouped(kept) + (/[1-9]/.test(decimal.slice(kept.length)) ? '…' : '');
+}
+
+/**
+ * Rounds a quantity to three decimals or, below 1, to four significant digits, without trailing zeros.
+ * @param {string} decimal
+ */
+export function quantity(decimal) {
+  const [whole, decimals = ''] = decimal.split('.');
+  const digits = Math.min(decimals.length, /[1-9]/.test(whole) ? 3 : decimals.search(/[1-9]/) + 4);
+  const text = fixed(divide(BigInt(whole + decimals), 10n ** BigInt(decimals.length - digits)), digits);
+  return grouped(digits ? text.replace(/\.?0+$/, '') : text);
+}
+
+/** Shortens a unit price, and keeps at least the currency's decimals. @param {string} decimal @param {string} currency */
+export function unitPrice(decimal, currency) {
+  const [whole, decimals = ''] = decimal.split('.');
+  const kept = decimals.replace(/0+$/, '').padEnd(MINOR_DIGITS.get(currency) ?? 2, '0');
+  return shortened(kept ? `${whole}.${kept}` : whole);
 }
 
 /** Returns the micros of a decimal with at most six decimals. @param {string} decimal */
@@ -84,7 +102,11 @@ export function parse(decimal) {
 }
 
 /** Returns a percentage such as "12.5%", or "" unless the whole is positive. @param {bigint} part @param {bigint} whole */
-export const percent = (part, whole) => (whole > 0n ? `${grouped(fixed(divide(part * 1000n, whole), 1))}%` : '');
+export function percent(part, whole) {
+  if (whole <= 0n) return '';
+  const tenths = divide(part * 1000n, whole);
+  return abs(tenths) < 10_000n ? `${fixed(tenths, 1)}%` : tenths > 0n ? '>999%' : '<-999%';
+}
 
 /** Returns part ÷ whole, limited to [0, 1]. @param {bigint} part @param {bigint} whole */
 export const fraction = (part, whole) => (whole > 0n ? Math.min(1, Math.max(0, Number(part) / Number(whole))) : 0);

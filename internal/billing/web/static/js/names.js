@@ -1,6 +1,7 @@
 // Display names. Values that this file does not know are shown as they are.
 
 import { METERS } from './meters.js';
+import { periodName } from './periods.js';
 
 export { METERS };
 
@@ -41,7 +42,7 @@ export function meterName(source) {
 }
 
 /** @param {string} key */
-export const keyName = (key) => capitalized(key.replace('namespace-label', 'namespace label').replace(':', ' '));
+export const keyName = (key) => capitalized(key.replace('namespace-label', 'namespace label').replace('usage-namespace', 'namespace of use').replace(':', ' '));
 
 /**
  * @param {string} key @param {string} value
@@ -49,6 +50,9 @@ export const keyName = (key) => capitalized(key.replace('namespace-label', 'name
  */
 export function valueName(key, value, names) {
   if (key === 'meter') return meterName(value);
+  if ((key === 'day' || key === 'month') && value) return periodName(value);
+  if (accountOf(value)) return `Contract of ${accountOf(value)}`;
+  if ((key === 'workload' || key === 'usage-namespace') && value.startsWith('(')) return capitalized(value.slice(1, -1));
   return (key === 'subscription' && names?.[value]) || value || '(none)';
 }
 

@@ -1,8 +1,7 @@
 // Layout, form controls, and the loading, empty and error states.
 
-import { context } from './api.js';
 import { fill, h, restoreFocus } from './dom.js';
-import { amended, go, month } from './location.js';
+import { amended, go, isAccrued, month } from './location.js';
 import { addMonths, periodName } from './periods.js';
 
 /** @param {...Content} children */
@@ -35,8 +34,7 @@ export const empty = (title, ...text) => h('div', { class: 'state' }, h('h2', {}
 export function noCharges(period) {
   const earlier = addMonths(month(), -1);
   return empty(`No charges for ${periodName(period)}`,
-    'Charges appear after the first charge run of an active Subscription. ',
-    context.namespaces && 'For other namespaces, start the page with -n or -A. ',
+    'Charges appear about an hour after a Subscription starts. ',
     h('a', { href: amended({ period: earlier }) }, `Show ${periodName(earlier)}`));
 }
 
@@ -77,13 +75,18 @@ export const select = (label, name, selected, options, change = (value) => go({ 
     h('select', { id: `select-${name}`, onchange: (event) => change(event.target.value) },
       options.map(([value, text]) => h('option', { value, selected: value === selected }, text ?? value))));
 
+/** Returns the list that selects when amounts count. */
+export const basisPicker = () => select('Amounts', 'basis', isAccrued() ? 'accrued' : 'billed', [['billed', 'As billed'], ['accrued', 'Accrued']]);
+
+export const ACCRUAL = 'Fees are spread over the days that they pay for, and adjustments over their month.';
+
 /**
  * Returns a button that saves a file, and shows an error next to it.
  * @param {string} text @param {() => Promise<[string, Blob]>} create Returns the name and content.
  */
-export function download(text, create) {
+export function download(text, create, label = text) {
   const error = h('p', { class: 'bad', role: 'alert', hidden: true });
-  const button = h('button', {}, text);
+  const button = h('button', { 'aria-label': label !== text && label }, text);
   button.addEventListener('click', async () => {
     if (button.ariaDisabled) return;
     [button.ariaDisabled, button.textContent, error.hidden] = ['true', 'Preparing…', true];

@@ -19,7 +19,7 @@ const STATES = new Map([
 export const FORECAST_METHOD =
   'The forecast is the final charges and adjustments, plus the fees still due, plus the average usage of the last 7 days for the rest of the month. ' +
   'Usage is not extrapolated from fewer than 24 final hours, so the forecast of a new Subscription can be below its cost. ' +
-  'Shares of idle cost are estimates until the month is closed.';
+  'Shares of idle capacity are estimates until the month is closed.';
 
 /** @param {Budget} budget */
 const stateOf = (budget) => STATES.get(budget.state) ?? { name: budget.state, tone: 'muted' };
@@ -84,6 +84,6 @@ async function budgets(period) {
         ],
       }),
       h('p', { class: 'muted wide' }, 'The solid bar is the cost to date, the pale bar the forecast, and the line the budget.'),
-      h('p', { class: 'muted' }, 'A budget covers a Subscription and its descendants in the same namespace. ', FORECAST_METHOD)),
+      h('p', { class: 'muted' }, 'A budget covers a Subscription and its children in the same namespace. ', FORECAST_METHOD)),
   ];
 }

@@ -1,51 +1,55 @@
-// The month compared with the one before.
+// A month or range compared with the one before, and a running month with the same days.
 
-import { getDiff, isCurrentMonth } from '../api.js';
+import { context, getDiff, isCurrentMonth } from '../api.js';
 import { csvFile, keyFields } from '../csv.js';
 import { h } from '../dom.js';
 import { figure, trend } from '../figures.js';
 import { filterChips, groupName, keyPicker, labelPrompt, matching, requestedKeys, selectedKey } from '../grouping.js';
-import { explanationLink, filters, link, month, where } from '../location.js';
+import { basis, basisQuery, explanationLink, filters, isAccrued, link, param, span, where } from '../location.js';
 import { sum } from '../money.js';
 import { BUILT_IN, keyName } from '../names.js';
-import { addMonths, periodName } from '../periods.js';
+import { intervalName, periodName, previous, rangeOf } from '../periods.js';
 import { table } from '../table.js';
-import { card, deferred, download, noCharges, notice, row } from '../widgets.js';
+import { basisPicker, card, deferred, download, noCharges, row } from '../widgets.js';
+
+const SAME_DAYS = 'The month is not over, so the same days are compared. Fees count by day, and a monthly fee costs more per day in a shorter month. ' +
+  'Adjustments and contract terms belong to a whole month, and are left out.';
 
 /** @returns {View} */
 export function changeView() {
-  const [before, after] = [addMonths(month(), -1), month()];
+  const [before, after] = [previous(span(), context.now), span()];
   return {
     title: 'Change',
-    subtitle: `${periodName(after)} against ${periodName(before)}`,
-    controls: keyPicker(['account', 'tenant', 'namespace', 'subscription', 'offering', 'meter', 'class']),
-    body: [
-      isCurrentMonth(after) && notice(`${periodName(after)} is not over. Its charges so far are compared with all of ${periodName(before)}.`),
-      labelPrompt() || deferred(() => changes(before, after)),
-    ],
+    subtitle: `${periodName(after)} against ${isCurrentMonth(after) ? 'the same days of ' : ''}${periodName(before)}`,
+    controls: [keyPicker(['account', 'tenant', 'namespace', 'subscription', 'offering', 'meter', 'class']), !isCurrentMonth(after) && basisPicker()],
+    body: labelPrompt() || deferred(() => changes(before, after)),
   };
 }
 
 /** Links to a change by Subscription, then by meter and class, and finally to the charges. @param {Keys} keys @param {string} period */
 function detailLink(keys, period) {
   const by = ['subscription', 'meter', ...(keys.meter && !BUILT_IN.includes(keys.meter) ? ['class'] : [])].find((key) => !(key in keys));
-  return by ? link('change', { by, ...where(keys) }) : explanationLink(keys, period);
+  return by ? link('change', { by, basis: param('basis'), ...where(keys) }) : explanationLink(keys, period, basis());
 }
 
 /** @param {string} before @param {string} after */
 async function changes(before, after) {
   const [key, keys] = [selectedKey(), requestedKeys()];
-  const diff = await getDiff({ period: after, compare: before, by: keys.join(',') });
+  const diff = await getDiff({ period: after, compare: before, by: keys.join(','), ...(isCurrentMonth(after) ? { 'same-days': 'true' } : basisQuery()) });
   const items = matching(diff.items);
   const total = (/** @type {keyof Change} */ field) => sum(items.map((item) => item[field]));
   const name = (/** @type {{keys: Keys}} */ item) => groupName(item.keys, diff.names);
   const chips = filterChips(diff.names);
 
   /** @param {'before' | 'after'} field @param {string} period @returns {import('../table.js').Column<Diff['items'][number]>} */
-  const side = (field, period) => ({
-    title: periodName(period), kind: field === 'before' ? 'number wide' : 'number', sums: (i) => i[field],
-    cell: (i) => figure(i[field], explanationLink(i.keys, period)), total: figure(total(field), explanationLink(filters(), period)),
-  });
+  const side = (field, period) => {
+    const days = diff.periods?.[field];
+    const explain = (/** @type {Keys} */ keys) => explanationLink(keys, days ? rangeOf(days) : period, basis(!!days || isAccrued()));
+    return {
+      title: days ? intervalName(days) : periodName(period), kind: field === 'before' ? 'number wide' : 'number', sums: (i) => i[field],
+      cell: (i) => figure(i[field], explain(i.keys)), total: figure(total(field), explain(filters())),
+    };
+  };
   return [
     chips.length > 0 && row(chips),
     card(!items.length ? noCharges(after) : table({
@@ -64,6 +68,6 @@ async function changes(before, after) {
         },
         { title: 'Percent', kind: 'number wide', cell: (i) => trend(i.delta, i.before), total: trend(total('delta'), total('before')) },
       ],
-    })),
+    }), diff.periods && h('p', { class: 'muted' }, SAME_DAYS)),
   ];
 }

@@ -1,6 +1,6 @@
 // The month as files.
 
-import { getBill, getExportFile } from '../api.js';
+import { getBill, getFile } from '../api.js';
 import { h } from '../dom.js';
 import { go, link, month, param } from '../location.js';
 import { card, download, row, select } from '../widgets.js';
@@ -12,7 +12,7 @@ export function downloadsView() {
   const [granularity, version, provisional] = [param('granularity') ?? 'day', param('version') ?? '1.2', param('provisional') === 'true'];
   const query = { period, granularity, 'focus-version': version, 'include-provisional': String(provisional) };
   const focus = (/** @type {string} */ text, /** @type {string} */ format) =>
-    download(text, async () => [`focus-${period}.${format}`, await getExportFile({ ...query, format })]);
+    download(text, async () => [`focus-${period}.${format}`, await getFile('exports', { ...query, format })]);
   return {
     title: 'Downloads',
     body: [

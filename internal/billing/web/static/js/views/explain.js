@@ -5,22 +5,23 @@ import { stackedChart } from '../chart.js';
 import { parseCSV } from '../csv.js';
 import { fill, h } from '../dom.js';
 import { figure, provisionalNote, tile, tiles } from '../figures.js';
-import { amended, link, param, period } from '../location.js';
+import { amended, link, month, param, period } from '../location.js';
 import { currencies, minus, parse, sum } from '../money.js';
 import { BUILT_IN, capitalized, meterName, meterOf, sourceOf } from '../names.js';
-import { DAY, HOUR, MONTH, periodName, startsMonth } from '../periods.js';
+import { DAY, HOUR, MONTH, isRange, periodName, startsMonth } from '../periods.js';
 import { table } from '../table.js';
-import { card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
+import { ACCRUAL, card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
 import { FORECAST_METHOD } from './budgets.js';
 import { computation, idleShares } from './computation.js';
 import { monthlyTerms } from './settlement.js';
 
+const FEE = 'subscription';
 const MAX_NOTICES = 5;
 const MAX_COLUMNS = 7;
 
 /** @returns {View} */
 export function explainView() {
-  const [within, meter] = [period(), param('meter') ?? ''];
+  const [within, meter] = [isRange(period()) ? month() : period(), param('meter') ?? ''];
   const outer = [MONTH, DAY].filter((length) => length < within.length).map((length) => within.slice(0, length));
   const picker = h('div');
   /** Offers the custom meters and classes of the Subscription. @param {string[]} sources */
@@ -51,7 +52,11 @@ async function explanation(subscription, period, meter, offer) {
   const bill = await getGroups({ subscription: report.uid, period, by: 'subscription,meter,class' });
   const groups = bill.items.filter(({ keys }) => keys.subscription === report.uid);
   if (groups.some(({ keys }) => keys.meter && !BUILT_IN.includes(keys.meter))) offer(groups.map((g) => sourceOf(g.keys)));
-  const own = groups.filter(({ keys }) => !meter || keys.meter === meter || sourceOf(keys) === meter);
+  const isOwn = (/** @type {Group} */ { keys }) => keys.subscription === report.uid && (!meter || keys.meter === meter || sourceOf(keys) === meter);
+  const own = groups.filter(isOwn);
+  const accrued = param('basis') === 'accrued' && (await getGroups({ subscription: report.uid, period, by: 'subscription,meter,class', accrued: 'true' })).items.filter(isOwn);
+  const hasFee = period.length === MONTH && report.charges.some((c) => c.meter === FEE) && (!meter || meter === FEE);
+  const days = hasFee && (await getGroups({ subscription: report.uid, period, by: 'subscription,meter,day', accrued: 'true' })).items.filter(isOwn);
   const billed = sum(own.map((g) => g.total));
   // Adjustments that cancel out leave no difference, so a statement's line asks for them.
   const isAdjusted = startsMonth(period) && (currencies(minus(billed, report.total)).length > 0 || !!param('adjustments'));
@@ -59,19 +64,20 @@ async function explanation(subscription, period, meter, offer) {
   return [
     h('div', { class: 'lead' },
       card(
-        h('div', {}, h('h2', {}, `${report.namespace}/${report.name}`), h('small', {}, report.uid)),
+        h('h2', {}, `${report.namespace}/${report.name}`),
         facts({
-          Activated: report.activatedAt && periodName(report.activatedAt),
-          Deactivated: report.deactivatedAt && periodName(report.deactivatedAt),
+          Started: report.activatedAt && periodName(report.activatedAt),
+          Ended: report.deactivatedAt && periodName(report.deactivatedAt),
         })),
       tiles(
         tile(meter ? `${meterName(meter)} charges` : 'Charges', figure(report.total), provisionalNote(report.provisional)),
         isAdjusted && tile('On the bill', figure(billed), 'Including adjustments'),
+        accrued && tile('Accrued', figure(sum(accrued.map((g) => g.total))), ACCRUAL),
         hasForecast && tile('Forecast', figure(sum(own.map((g) => g.forecast))), 'For the whole month'))),
     notices(report),
     isAdjusted && adjustments(report, period.slice(0, MONTH)),
     report.idleShares.length > 0 && idleShares(report.idleShares),
-    charges(report, period, meter),
+    charges(report, period, meter, days),
     monthlyTerms(report.terms ?? [], !!report.termsEstimated),
     hasForecast && forecast(own),
   ];
@@ -87,25 +93,33 @@ function notices(report) {
   return h('details', { class: 'notice' }, h('summary', {}, `${all.length} warnings about missing usage`), all.map((text) => h('p', {}, text)));
 }
 
+/** Rewords the descriptions that name a kind or a meter by its identifier. @param {string} description */
+const reasonOf = (description) => capitalized(description
+  .replace(/^idle: Share of idle (\S+) capacity$/, (_, meter) => `Share of idle ${meterName(meter)} capacity`)
+  .replace(/^rerate:/, 'Price correction:'));
+
 /** Lists adjustments from the FOCUS export, which is the only report that has their reasons. @param {Explanation} report @param {string} month */
 const adjustments = (report, month) =>
   card(cardTitle(`Adjustments billed in ${periodName(month)}`), deferred(async () => {
     const text = await getExportText({ period: month, namespace: report.namespace, granularity: 'month' });
     const rows = parseCSV(text).filter((r) => r.ResourceId === report.uid && r.ChargeFrequency === 'One-Time' && r.ChargeDescription !== 'rounding');
-    if (!rows.length) return h('p', { class: 'muted' }, 'None. If the charges differ from the bill, a charge run has just updated them: refresh the page.');
+    if (!rows.length) return h('p', { class: 'muted' }, 'None. If the charges differ from the bill, they have just been updated: refresh the page.');
     return table({
       rows,
       plain: true,
       columns: [
-        { title: 'Reason', cell: (r) => capitalized(r.ChargeDescription) },
+        { title: 'Reason', cell: (r) => reasonOf(r.ChargeDescription) },
         { title: 'Concerns', kind: 'wide', cell: (r) => periodName(r.ChargePeriodStart.slice(0, MONTH)) },
         { title: 'Amount', kind: 'number', cell: (r) => figure({ [r.BillingCurrency]: String(parse(r.BilledCost)) }, undefined, { signed: true }) },
       ],
     });
   }));
 
-/** @param {Explanation} report @param {string} period @param {string} selected The meter, or "" for all. */
-function charges(report, period, selected) {
+/**
+ * @param {Explanation} report @param {string} period @param {string} selected The meter, or "" for all.
+ * @param {Group[] | false} accrued The month by day, whose fee replaces the charged one in the chart.
+ */
+function charges(report, period, selected, accrued) {
   if (!report.charges.length) return card(empty(`No charges for ${periodName(period)}`, 'Select another period or meter.'));
   if (period.length === HOUR) return report.charges.map(computation);
 
@@ -114,14 +128,16 @@ function charges(report, period, selected) {
   const byMeter = Map.groupBy(points, (p) => p.value); // By class, if a meter is selected.
   const meters = [...new Set([...BUILT_IN, ...[...byMeter.keys()].sort()])].filter((meter) => byMeter.has(meter));
   const explain = (/** @type {string} */ time, meter = selected) => link('explain', { subscription: report.uid, period: time, meter: meter || undefined });
+  const digits = { unrounded: unit === 'Hour' }; // An hour often costs less than a cent.
   /** @param {string} title @param {Sums} total @param {string} [meter] @returns {import('../table.js').Column<[string, typeof points]>} */
   const column = (title, total, meter) => ({
-    title, kind: meter ? 'number wide' : 'number', total: figure(total, undefined, { unrounded: true }),
-    cell: ([time, all]) => figure(sum(all.filter((p) => !meter || p.value === meter).map((p) => p.sums)), explain(time, meter), { unrounded: true }),
+    title, kind: meter ? 'number wide' : 'number', total: figure(total, undefined, digits),
+    cell: ([time, all]) => figure(sum(all.filter((p) => !meter || p.value === meter).map((p) => p.sums)), explain(time, meter), digits),
   });
   return card(
     cardTitle(`Charges per ${unit.toLowerCase()}`),
-    points.some((p) => currencies(p.sums).length) && stackedChart(points, period, 'meter', explain),
+    stackedChart(accrued ? [...points.filter((p) => p.value !== FEE), ...fees(accrued)] : points, period, 'meter', explain),
+    accrued && h('p', { class: 'muted' }, 'The chart spreads the fee over the days that it pays for. The table has it on the day on which it is charged.'),
     table({
       rows: [...Map.groupBy(points, (p) => p.time)].sort(([a], [b]) => (a < b ? -1 : 1)),
       plain: true,
@@ -133,6 +149,9 @@ function charges(report, period, selected) {
       ],
     }));
 }
+
+/** @param {Group[]} days */
+const fees = (days) => days.filter((g) => g.keys.meter === FEE).map((g) => ({ time: g.keys.day, value: FEE, sums: g.total }));
 
 /** @param {Group[]} meters */
 function forecast(meters) {

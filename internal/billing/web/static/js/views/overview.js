@@ -1,97 +1,155 @@
-// The month at a glance: totals, cost per day, and the largest costs.
+// A month or range at a glance: totals, cost per day and month, and the largest costs. For an
+// account or a namespace, it adds the workloads and the statements.
 
-import { context, getDiff, getForecastBill, getGroups, getStatements, isCurrentMonth } from '../api.js';
+import { context, getDiff, getForecastBill, getGroups, isCurrentMonth } from '../api.js';
 import { stackedChart } from '../chart.js';
 import { h } from '../dom.js';
 import { figure, provisionalNote, shareOf, tile, tiles } from '../figures.js';
 import { defaultKey } from '../grouping.js';
-import { account, explanationLink, link, month, param, where } from '../location.js';
-import { currencies, micros, minus, parse, percent, rounded, sum } from '../money.js';
-import { count, keyName, valueName } from '../names.js';
-import { addMonths, periodName } from '../periods.js';
+import { account, basis, explanationLink, link, month, namespace, pageLink, param, span, where } from '../location.js';
+import { currencies, micros, minus, percent, sum } from '../money.js';
+import { accountLabel, accountOf, count, keyName, valueName } from '../names.js';
+import { clipped, intervalName, isRange, periodName, previous, unitOf } from '../periods.js';
 import { table } from '../table.js';
-import { card, cardTitle, deferred, noCharges, notice, select } from '../widgets.js';
+import { ACCRUAL, card, cardTitle, deferred, noCharges, notice, select } from '../widgets.js';
+import { reconciliation, recentStatements } from './statements.js';
+import { monthState, monthTotals, trendChart } from './trend.js';
+import { isNamed, workloadCell, workloadLink } from './workloads.js';
 
 const TOP = 6;
 
+/** Shares a request among the parts of a view, and repeats it only after a failure. @template T @param {() => Promise<T>} load */
+function shared(load) {
+  /** @type {Promise<T> | undefined} */
+  let result;
+  return () => (result ??= load().catch((error) => {
+    result = undefined;
+    throw error;
+  }));
+}
+
+/** @param {string} period @param {string} stack */
+function requests(period, stack) {
+  const accrued = isRange(period) ? 'true' : undefined;
+  return {
+    bill: shared(() => getForecastBill({ period, accrued })),
+    days: shared(() => getGroups({ period, by: `${unitOf(period)},${stack}`, accrued: 'true' })),
+    months: shared(() => getGroups({ period: month(), months: '12' })),
+  };
+}
+
+/** @typedef {ReturnType<typeof requests>} Requests */
+
 /** @returns {View} */
 export function overviewView() {
-  const period = month();
+  const period = span();
   const stack = param('stack') === 'tenant' ? 'tenant' : 'meter';
-  const stackPicker = select('Stack by', 'stack', stack, [['meter', 'Meter'], ['tenant', 'Tenant']]);
-  // The chart's controls exist before its data, so that they keep the focus.
-  const daily = card(
-    cardTitle('Cost per day', [h('a', { href: link('groups', { by: 'day' }) }, 'Show as table'), stackPicker]),
-    deferred(() => dailyChart(period, stack)),
-    h('p', { class: 'muted' }, 'Adjustments and shares of idle cost count on the first day.'));
-  const details = h('div', { class: 'columns' },
-    ranking(defaultKey() === 'subscription' ? 'Top Subscriptions' : 'Top namespaces', defaultKey(), period),
-    ranking('Top Offerings', 'offering', period));
+  const get = requests(period, stack);
+  const title = account() ? `Account ${account()}` : namespace() ? `Namespace ${namespace()}` : 'Overview';
   const summary = deferred(async () => {
-    const bill = await getForecastBill({ period }).catch((error) => {
-      daily.hidden = details.hidden = true; // They would repeat the error.
+    const bill = await get.bill().catch((error) => {
+      details.hidden = history.hidden = true; // They would repeat the error.
       throw error;
     });
     const isEmpty = !bill.items.length && !bill.accounts;
-    daily.hidden = details.hidden = isEmpty;
-    return isEmpty ? card(noCharges(period)) : totals(bill, period);
+    [details.hidden, history.hidden] = [isEmpty, false];
+    return isEmpty ? card(noCharges(period)) : totals(get, period);
   });
-  return { title: 'Overview', body: [summary, daily, details] };
+  // The chart's controls exist before its data, so that they keep the focus.
+  const details = h('div', { class: 'stack' },
+    card(
+      cardTitle(`Cost per ${unitOf(period)}`, [
+        h('a', { href: link('groups', { by: unitOf(period), ...basis(true) }) }, 'Show as table'),
+        select('Stack by', 'stack', stack, [['meter', 'Meter'], ['tenant', 'Tenant']]),
+      ]),
+      deferred(() => dailyChart(get, period, stack))),
+    h('div', { class: 'columns' },
+      ranking(defaultKey() === 'subscription' ? 'Top Subscriptions' : 'Top namespaces', defaultKey(), get, period),
+      isCustomer() ? topWorkloads(period) : ranking('Top Offerings', 'offering', get, period)));
+  const history = h('div', { class: 'stack' },
+    card(cardTitle('Twelve months', h('a', { href: link('trend') }, 'Show the trend')), deferred(async () => {
+      const [months, bill] = await Promise.all([get.months(), get.bill()]);
+      return months.items.length || bill.forecast ? trendChart(months, '', bill) : h('p', { class: 'muted' }, 'None of them has charges.');
+    })),
+    isCustomer() && recentStatements());
+  return { title, subtitle: periodName(period), body: [summary, details, history] };
+}
+
+const isCustomer = () => !!(account() || namespace() || context.namespaces);
+
+/** A failed comparison, such as with a month that is no longer stored, must not hide the bill. @param {Error} error */
+const keep = (error) => error;
+
+/** @param {Requests} get @param {string} period */
+async function totals(get, period) {
+  const bill = await get.bill();
+  return [
+    tiles(
+      await (isRange(period) ? rangeTiles(bill, period) : isCurrentMonth(period) ? runningTiles(get, period) : monthTiles(get, period)),
+      bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
+    bill.closed && !isRange(period) && reconciliation(bill, period),
+    bill.estimated && notice(`The amounts include an estimate of ${estimates(bill)}. They are booked when the month is closed.`),
+    'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. They get one when the month is closed.'),
+  ];
+}
+
+/** Returns the tile of the previous month, and its total if it has one. @param {Requests} get @param {string} period */
+async function previousMonth(get, period) {
+  const [earlier, bill] = [previous(period, context.now), await get.months().catch(keep)];
+  if (bill instanceof Error) return { tile: tile(periodName(earlier), 'Unavailable', bill.message) };
+  const m = bill.months?.find((m) => m.month === earlier);
+  const total = m?.coverage === 'charged' ? monthTotals(bill).get(earlier) ?? {} : undefined;
+  return { total, tile: tile(periodName(earlier), figure(total, link('overview', { period: earlier })), m && (total ? `Previous month, ${monthState(m).toLowerCase()}` : monthState(m))) };
+}
+
+/** @param {Requests} get @param {string} period */
+async function runningTiles(get, period) {
+  const [bill, days, earlier, diff] = await Promise.all([
+    get.bill(), get.days(), previousMonth(get, period), getDiff({ period, compare: previous(period, context.now), by: 'cluster', 'same-days': 'true' }).catch(keep),
+  ]);
+  const differs = currencies(minus(days.total, bill.total)).length > 0;
+  return [
+    tile('Month to date', figure(days.total, link('groups', basis(true))),
+      !differs ? provisionalNote(bill.provisional) : ['Fees count by day. Charged so far: ', currencies(bill.total).length ? figure(bill.total, link('groups')) : 'nothing']),
+    bill.forecast && tile('Forecast', figure(bill.forecast, link('groups')), earlier.total && relative(bill.forecast, earlier.total, 'the previous month')),
+    earlier.total && !(diff instanceof Error) && diff.periods &&
+      tile('Change', figure(diff.delta, link('change'), { signed: true }), relative(diff.after, diff.before, intervalName(diff.periods.before))),
+    earlier.tile,
+  ];
+}
+
+/** @param {Requests} get @param {string} period */
+async function monthTiles(get, period) {
+  const [bill, earlier] = await Promise.all([get.bill(), previousMonth(get, period)]);
+  return [
+    tile('Total', figure(bill.total, link('groups')), provisionalNote(bill.provisional)),
+    earlier.tile,
+    earlier.total && tile('Change', figure(minus(bill.total, earlier.total), link('change'), { signed: true }), relative(bill.total, earlier.total, 'the previous month')),
+  ];
 }
 
 /** @param {Bill} bill @param {string} period */
-async function totals(bill, period) {
-  const earlier = addMonths(period, -1);
-  const closed = closedNotice(bill, period);
-  // Retention may have dropped the earlier month.
-  const diff = await getDiff({ period, compare: earlier, by: 'meter' }).catch((/** @type {Error} */ error) => error);
-  const breakdown = link('groups');
+async function rangeTiles(bill, period) {
+  const earlier = previous(period, context.now);
+  const before = await getGroups({ period: earlier, by: 'cluster', accrued: 'true' }).catch(keep);
   return [
-    tiles(
-      tile(isCurrentMonth(period) ? 'Month to date' : 'Total', figure(bill.total, breakdown), provisionalNote(bill.provisional)),
-      bill.forecast && tile('Forecast', figure(bill.forecast, breakdown), !(diff instanceof Error) && relative(bill.forecast, diff.before)),
-      diff instanceof Error
-        ? tile(periodName(earlier), 'Unavailable', diff.message)
-        : [
-          tile(periodName(earlier), figure(diff.before, link('groups', { period: earlier })), 'Previous month'),
-          !isCurrentMonth(period) && tile('Change', figure(diff.delta, link('change'), { signed: true }), relative(diff.after, diff.before)),
-        ],
-      bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
-    await closed,
-    bill.estimated && notice(`The amounts include an estimate of ${estimates(bill)}. They are booked when the month is closed.`),
-    'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. Set one with close --assume-currency.'),
+    tile('Total', figure(bill.total, link('groups')), provisionalNote(bill.provisional)),
+    before instanceof Error ? tile(periodName(earlier), 'Unavailable', before.message) : [
+      tile(periodName(earlier), figure(before.total, link('overview', { period: earlier })), before.items.length ? 'The days before' : 'No charges'),
+      before.items.length > 0 && tile('Change', figure(minus(bill.total, before.total), link('change'), { signed: true }), relative(bill.total, before.total, 'the days before')),
+    ],
   ];
 }
 
 /** @param {Bill} bill */
-const estimates = (bill) => [bill.idlePending && 'idle shares', bill.contractsPending && 'contract terms'].filter(Boolean).join(' and ');
+const estimates = (bill) => [bill.idlePending && 'shares of idle capacity', bill.contractsPending && 'contract terms'].filter(Boolean).join(' and ');
 
-/** Says that a month is closed, and why its statements differ from its bill. @param {Bill} bill @param {string} period */
-async function closedNotice(bill, period) {
-  // The user may be allowed to read bills but not statements.
-  const list = isCurrentMonth(period) ? null : await getStatements({ period }).catch(() => null);
-  if (!list?.lastClosed || period > list.lastClosed) return undefined;
-  const billed = sum(list.statements.map((s) => ({ [s.currency]: String(parse(s.total)) })));
-  const exact = sum(list.statements.map((s) => ({ [s.currency]: s.exactMicros })));
-  const rounding = minus(billed, asShown(exact));
-  const moved = minus(asShown(exact), asShown(bill.total));
-  const elsewhere = context.namespaces && !account() ? ', or to an account' : '';
-  const signed = (/** @type {Sums} */ sums) => figure(sums, undefined, { signed: true });
-  return notice(`${periodName(period)} is closed.`,
-    currencies(billed).length > 0 && [' Its ', h('a', { href: link('statements') }, 'statements'), ' total ', figure(billed), '.'],
-    currencies(rounding).length > 0 && [' Each is rounded separately, which makes a difference of ', signed(rounding), '.'],
-    currencies(moved).length > 0 && [` Amounts billed in another month or currency${elsewhere}, such as late charges, make a difference of `, signed(moved), '.']);
-}
-
-/** Rounds like a figure, so that the differences add up on the page. @param {Sums} sums */
-const asShown = (sums) => sum(currencies(sums).map((c) => ({ [c]: String(parse(rounded(micros(sums, c), c))) })));
-
-/** Compares with the previous month in words. @param {Sums} after @param {Sums} before */
-function relative(after, before) {
+/** Compares in words. @param {Sums} after @param {Sums} before @param {string} name */
+function relative(after, before, name) {
   const delta = minus(after, before);
   const changes = currencies(before).filter((c) => micros(before, c) > 0n).map((c, _, all) =>
-    `${micros(delta, c) > 0n ? '+' : ''}${percent(micros(delta, c), micros(before, c))}${all.length > 1 ? ` ${c}` : ''}`);
-  return changes.length > 0 && `${changes.join(', ')} month on month`;
+    `${percent(micros(delta, c), micros(before, c)).replace(/^(?=\d)/, micros(delta, c) > 0n ? '+' : '')}${all.length > 1 ? ` ${c}` : ''}`);
+  return `${changes.join(', ')} against ${name}`.trim();
 }
 
 /** @param {BillItem[]} items */
@@ -108,27 +166,60 @@ const subscriptionTile = (items) =>
   tile('Subscriptions', h('a', { class: 'figure', href: link('tree') }, items.length.toLocaleString('en')),
     `in ${count(new Set(items.map((item) => item.namespace)).size, 'namespace')}`);
 
-/** @param {string} period @param {string} key */
-async function dailyChart(period, key) {
-  const { items } = await getGroups({ period, by: `day,${key}` });
-  const points = items.map(({ keys, total }) => ({ time: keys.day, value: keys[key], sums: total }));
-  if (!points.some((p) => currencies(p.sums).length)) return h('p', { class: 'muted' }, 'All amounts are zero.');
-  return stackedChart(points, period, key, (time, value) =>
-    value === undefined ? link('groups', { period: time, by: key }) : link('groups', { period: time, by: 'subscription', ...where({ [key]: value }) }));
+/** @param {Requests} get @param {string} period @param {string} key */
+async function dailyChart(get, period, key) {
+  const [{ items, total }, bill] = await Promise.all([get.days(), get.bill()]);
+  const points = items.map(({ keys, total }) => ({ time: keys[unitOf(period)], value: keys[key], sums: total }));
+  const difference = minus(total, bill.total);
+  return [
+    stackedChart(points, period, key, (time, value) =>
+      link('groups', { period: clipped(time, period), ...basis(true), ...(value === undefined ? { by: key } : { by: 'subscription', ...where({ [key]: value }) }) })),
+    h('p', { class: 'muted' }, ACCRUAL,
+      !isCurrentMonth(period) && currencies(difference).length > 0 &&
+        [' Some fees pay for days of another month, so the chart differs from the bill by ', figure(difference, undefined, { signed: true }), '.']),
+  ];
 }
 
-/** @param {string} title @param {string} key @param {string} period */
-const ranking = (title, key, period) =>
+/**
+ * @param {{value: string, sums: Sums}[]} rows @param {string[]} titles
+ * @param {(value: string) => Content} cell @param {(value: string) => string} explain
+ */
+function topTable(rows, [name, amount], cell, explain) {
+  const share = shareOf(rows.map((r) => r.sums));
+  return table({
+    rows, plain: true, sort: `-${amount}`,
+    arrange: (_, order) => rows.toSorted(order).slice(0, TOP),
+    columns: [
+      { title: name, cell: (r) => cell(r.value) },
+      { title: 'Share', kind: 'graphic wide', cell: (r) => share(r.sums) },
+      { title: amount, kind: 'number', sums: (r) => r.sums, cell: (r) => figure(r.sums, explain(r.value)) },
+    ],
+  });
+}
+
+/**
+ * Ranks a running month by its forecast, because monthly fees are charged on its last day.
+ * @param {string} title @param {string} key @param {Requests} get @param {string} period
+ */
+const ranking = (title, key, get, period) =>
   card(cardTitle(title, h('a', { href: link('groups', { by: key }), 'aria-label': `Show all by ${key}` }, 'Show all')), deferred(async () => {
-    const { items, names, total } = await getGroups({ period, by: key });
-    const share = shareOf(items.map((g) => g.total), total);
-    return table({
-      rows: items, plain: true, sort: '-Amount',
-      arrange: (_, order) => items.toSorted(order).slice(0, TOP),
-      columns: [
-        { title: keyName(key), cell: (g) => h('a', { href: explanationLink(g.keys, period) }, valueName(key, g.keys[key], names)) },
-        { title: 'Share', kind: 'graphic wide', cell: (g) => share(g.total) },
-        { title: 'Amount', kind: 'number', sums: (g) => g.total, cell: (g) => figure(g.total, explanationLink(g.keys, period)) },
-      ],
-    });
+    const { items, accounts = [], forecast } = await get.bill();
+    const names = Object.fromEntries(key === 'subscription' ? items.map((i) => [i.uid, `${i.namespace}/${i.name}`]) : []);
+    const amounts = [
+      ...items.map((i) => ({ value: key === 'subscription' ? i.uid : key === 'offering' ? i.offering : i.namespace, sums: forecast ? i.forecast : i.own })),
+      ...accounts.map((line) => ({ value: accountLabel(line.account), sums: forecast ? line.forecast : line.total })),
+    ];
+    const rows = [...Map.groupBy(amounts, (a) => a.value)].map(([value, all]) => ({ value, sums: sum(all.map((a) => a.sums)) }));
+    const explain = (/** @type {string} */ value) => explanationLink({ [key]: value }, period);
+    const open = (/** @type {string} */ value) => (key === 'namespace' && !account() && !accountOf(value) ? pageLink({ ns: value }) : explain(value));
+    return topTable(rows.filter((r) => currencies(r.sums).length), [keyName(key), forecast ? 'Forecast' : 'Amount'],
+      (value) => h('a', { href: open(value) }, valueName(key, value, names)), explain);
+  }));
+
+/** @param {string} period */
+const topWorkloads = (period) =>
+  card(cardTitle('Top workloads', h('a', { href: link('workloads'), 'aria-label': 'Show all workloads' }, 'Show all')), deferred(async () => {
+    const { items } = await getGroups({ period, by: 'workload', accrued: isRange(period) ? 'true' : undefined });
+    const rows = items.filter((g) => isNamed(g.keys.workload)).map((g) => ({ value: g.keys.workload, sums: g.total }));
+    return rows.length ? topTable(rows, ['Workload', 'Amount'], workloadCell, workloadLink) : h('p', { class: 'muted' }, 'No amount can be traced to a workload.');
   }));

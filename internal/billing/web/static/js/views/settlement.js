@@ -2,26 +2,23 @@
 
 import { getAccountExplanation } from '../api.js';
 import { h } from '../dom.js';
-import { figure } from '../figures.js';
+import { figure, measure } from '../figures.js';
 import { account, link, month } from '../location.js';
-import { currencies, exact, grouped, minus } from '../money.js';
+import { currencies, grouped, minus, rounded } from '../money.js';
 import { count, meterName, sourceOf, termName } from '../names.js';
 import { table } from '../table.js';
 import { card, cardTitle, deferred, empty, facts, noCharges, notice } from '../widgets.js';
 
-const KINDS = new Map([['charge', 'Charges'], ['rerate', 'Re-rating'], ['idle', 'Idle share']]);
+const KINDS = new Map([['charge', 'Charges'], ['rerate', 'Price correction'], ['idle', 'Share of idle capacity']]);
 
 /** @param {string} currency @param {string | bigint} micros */
-const exactly = (currency, micros) => figure({ [currency]: String(micros) }, undefined, { unrounded: true });
-
-/** @param {string} micros */
-const decimal = (micros) => grouped(exact(BigInt(micros)));
+const money = (currency, micros) => figure({ [currency]: String(micros) });
 
 /** @returns {View} */
 export const settlementView = () => ({
   title: 'Contract',
   body: account() ? deferred(() => settlement(month()))
-    : card(empty('No account is selected', 'Select one in the ', h('a', { href: link('groups', { by: 'account' }) }, 'breakdown by account'), '.')),
+    : card(empty('No account is selected', 'Select one in the ', h('a', { href: link('accounts') }, 'list of accounts'), '.')),
 });
 
 /** @param {string} period */
@@ -36,8 +33,8 @@ async function settlement(period) {
       columns: [
         { title: 'Step', cell: (s) => [KINDS.get(s.kind) ?? termName(s), s.meter && meterName(sourceOf(s))].filter(Boolean).join(', '), total: 'Total' },
         { title: 'Rule', cell: rule },
-        { title: 'Amount', kind: 'number', cell: (s) => exactly(s.currency, s.amountMicros), total: figure(report.total, undefined, { unrounded: true }) },
-        { title: 'Subtotal', kind: 'number wide', cell: (s) => exactly(s.currency, s.subtotalMicros) },
+        { title: 'Amount', kind: 'number', cell: (s) => money(s.currency, s.amountMicros), total: figure(report.total) },
+        { title: 'Subtotal', kind: 'number wide', cell: (s) => money(s.currency, s.subtotalMicros) },
       ],
     })),
     currencies(minus(report.billed, report.total)).length > 0 &&
@@ -47,7 +44,8 @@ async function settlement(period) {
 }
 
 /** @param {Step} step */
-function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros }) {
+function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros, currency }) {
+  const decimal = (/** @type {string} */ micros) => grouped(rounded(BigInt(micros), currency));
   if (baseMicros) return `${percent}% of ${decimal(baseMicros)}`;
   if (minimumMicros) return `Minimum of ${decimal(minimumMicros)}`;
   return availableMicros && leftMicros && `${decimal(availableMicros)} available, ${decimal(leftMicros)} left`;
@@ -56,18 +54,18 @@ function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros 
 /** @param {MonthlyTerms[]} all @param {boolean} estimated */
 export const monthlyTerms = (all, estimated) => all.map(({ pool, own, currency, offering, ...source }) => {
   const title = `Monthly terms of ${meterName(sourceOf(source))}`;
-  if (!pool) return notice(`${title} apply to the whole BillingAccount, and are on its bill.`);
+  if (!pool) return notice(`${title} apply to the whole account, and are on its bill.`);
   return card(
     cardTitle(estimated ? `${title} (estimate)` : title),
-    h('p', { class: 'muted' }, `${offering}, for ${pool.subscription ?? count(pool.subscriptions, 'Subscription')}. The cost is the charges × the weighted quantity ÷ the quantity.`),
+    h('p', { class: 'muted' }, `${offering}, for ${pool.subscription ?? count(pool.subscriptions, 'Subscription')}. The cost is the charges × the payable quantity ÷ the quantity.`),
     facts({
-      Quantity: grouped(pool.quantity),
-      [`Rounded up to a multiple of ${pool.roundUpTo}`]: pool.roundUpTo !== '0' && grouped(pool.rounded),
-      [`After ${grouped(pool.included)} included`]: pool.included !== '0' && grouped(pool.billable),
-      'Weighted quantity': grouped(pool.weighted),
-      Charges: exactly(currency, pool.chargedMicros),
-      Cost: exactly(currency, BigInt(pool.chargedMicros) + BigInt(pool.differenceMicros)),
-      Difference: exactly(currency, pool.differenceMicros),
-      'Own share': own && pool.subscriptions > 1 && exactly(currency, own.differenceMicros),
+      Quantity: measure(pool.quantity),
+      [`Rounded up to a multiple of ${pool.roundUpTo}`]: pool.roundUpTo !== '0' && measure(pool.rounded),
+      [`After ${grouped(pool.included)} included`]: pool.included !== '0' && measure(pool.billable),
+      'Payable after tiers': measure(pool.weighted),
+      Charges: money(currency, pool.chargedMicros),
+      Cost: money(currency, BigInt(pool.chargedMicros) + BigInt(pool.differenceMicros)),
+      Difference: money(currency, pool.differenceMicros),
+      'Share of this Subscription': own && pool.subscriptions > 1 && money(currency, own.differenceMicros),
     }));
 });

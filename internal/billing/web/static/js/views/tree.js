@@ -4,23 +4,29 @@ import { getForecastBill } from '../api.js';
 import { csvFile } from '../csv.js';
 import { h } from '../dom.js';
 import { figure } from '../figures.js';
-import { explanationLink, link, month, param, remember } from '../location.js';
-import { accountLabel, capitalized, termName } from '../names.js';
+import { basis, basisQuery, explanationLink, link, param, remember, span } from '../location.js';
+import { accountLabel, accountOf, capitalized, termName } from '../names.js';
+import { periodName } from '../periods.js';
 import { redraw, table } from '../table.js';
-import { badge, card, deferred, download, noCharges } from '../widgets.js';
+import { badge, basisPicker, card, deferred, download, noCharges } from '../widgets.js';
 import { budgetBadge } from './budgets.js';
 
 // A bill with at most this many Subscriptions starts expanded.
 const SMALL = 20;
 const MAX_INDENT = 8;
 
+/** @param {BillItem} item */
+const stateName = ({ state }) => (state === 'released' ? 'Ended' : capitalized(state));
+
 /** @returns {View} */
 export function treeView() {
-  const period = month();
+  const period = span();
   return {
     title: 'Subscriptions',
+    subtitle: periodName(period),
+    controls: basisPicker(),
     body: card(deferred(async () => {
-      const bill = await getForecastBill({ period });
+      const bill = await getForecastBill({ period, ...basisQuery() });
       return bill.items.length || bill.accounts ? treeTable(bill, period) : noCharges(period);
     })),
   };
@@ -82,12 +88,12 @@ function treeTable(bill, period) {
       expandable
         ? h('button', { id: `toggle-${item.uid}`, 'aria-label': `Children of ${item.name}`, 'aria-expanded': String(isOpen(item)), onclick: () => setOpen(!isOpen(item)) })
         : h('span'),
-      h('div', {}, h('a', { id: `name-${item.uid}`, href: own(item) }, item.name), h('small', {}, item.namespace)));
+      h('div', {}, h('a', { id: `name-${item.uid}`, href: own(item) }, item.name), h('small', {}, accountOf(item.namespace) ? `Account ${accountOf(item.namespace)}` : item.namespace)));
     return element;
   }
 
-  const own = (/** @type {BillItem & {account?: string}} */ item) => explanationLink({ subscription: item.account ? item.namespace : item.uid }, period);
-  const subtree = (/** @type {BillItem} */ item) => (children.has(item.uid) ? explanationLink({}, period, { subtree: item.uid }) : own(item));
+  const own = (/** @type {BillItem & {account?: string}} */ item) => explanationLink({ subscription: item.account ? item.namespace : item.uid }, period, basis());
+  const subtree = (/** @type {BillItem} */ item) => (children.has(item.uid) ? explanationLink({}, period, { subtree: item.uid, ...basis() }) : own(item));
   const setAll = (/** @type {string} */ text, /** @type {boolean} */ open) =>
     h('button', { onclick: (event) => { expandAll = open; toggled.clear(); save(event.target); } }, text);
 
@@ -110,11 +116,11 @@ function treeTable(bill, period) {
       { title: 'Subscription', text: (i) => `${i.namespace}/${i.name}`, cell: node, total: 'Total' },
       { title: 'Offering', kind: 'wide', text: (i) => i.offering, cell: (i) => i.offering },
       {
-        title: 'State', kind: 'wide', text: (i) => i.state,
-        cell: (i) => [i.state === 'active' ? 'Active' : i.state && badge(capitalized(i.state), 'muted'), ' ', i.budget && i.budget.state !== 'WithinBudget' && budgetBadge(i.budget)],
+        title: 'State', kind: 'wide', text: stateName,
+        cell: (i) => [i.state === 'active' ? 'Active' : i.state && badge(stateName(i), 'muted'), ' ', i.budget && i.budget.state !== 'WithinBudget' && budgetBadge(i.budget)],
       },
-      { title: 'Own', kind: 'number wide', sums: (i) => i.own, cell: (i) => figure(i.own, own(i)) },
-      { title: 'With children', kind: 'number', sums: (i) => i.subtree, cell: (i) => figure(i.subtree, subtree(i)), total: figure(bill.total, link('groups')) },
+      { title: 'Amount', kind: 'number wide', sums: (i) => i.own, cell: (i) => figure(i.own, own(i)) },
+      { title: 'With children', kind: 'number', sums: (i) => i.subtree, cell: (i) => figure(i.subtree, subtree(i)), total: figure(bill.total, link('groups', basis())) },
       bill.forecast && {
         title: 'Forecast', kind: 'number wide', sums: (i) => i.subtreeForecast, cell: (i) => figure(i.subtreeForecast, subtree(i)), total: figure(bill.forecast, link('groups')),
       },
