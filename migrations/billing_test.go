@@ -1,6 +1,8 @@
 package migrations_test
 
 import (
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -134,5 +136,17 @@ func TestBillingTablesAreImmutable(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestDetailsOfStatementsBlockTheDownMigration(t *testing.T) {
+	down, err := os.ReadFile("0040_statement_details.down.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const closeDecember = `INSERT INTO billing_periods (cluster_id, period, closed_at, grace, statement_count, format_version, issuer)
+		VALUES ('default', '2026-12-01Z', '2027-01-02Z', '0', 0, 3, 'Platform');`
+	if _, err := seedBilling(t).Exec(t.Context(), closeDecember+string(down)); err == nil || !strings.Contains(err.Error(), "no_statement_has_details") {
+		t.Errorf("got %v, want a violation of no_statement_has_details", err)
 	}
 }

@@ -39,7 +39,12 @@ func notice(s *statement.Statement, problem *TextError) []row {
 }
 
 func footer(s *statement.Statement, page, pages int) row {
-	return rowsOf(column{width: bodyWidth - 70*pt}.with(noteStyle, escaped("Statement "+number(s))),
+	const width = bodyWidth - 70*pt
+	name := []rune(escaped("Statement " + number(s)))
+	for noteStyle.width(string(name)) > width { // The end tells numbers apart.
+		name = append([]rune{'…'}, name[2:]...)
+	}
+	return rowsOf(column{width: width}.with(noteStyle, string(name)),
 		column{width: bodyWidth, right: true}.with(noteStyle, fmt.Sprintf("Page %d of %d", page, pages)))[0]
 }
 
@@ -140,10 +145,13 @@ func newTable(s *statement.Statement, printed [][]statement.Row) table {
 		widen(&unit, s.Lines[i].Unit, 20*pt, 60*pt)
 		for _, r := range rows {
 			widen(&dates, r.Dates, 52*pt, 88*pt)
-			widen(&quantity, r.Quantity, 34*pt, 75*pt)
+			widen(&quantity, r.Quantity, 34*pt, 95*pt)
 			widen(&price, r.UnitPrice, 38*pt, 65*pt)
 			widen(&amount, r.Amount, 56*pt, 90*pt)
 		}
+	}
+	if quantity > 0 {
+		dates += gutter // Dates end, and quantities start, with digits.
 	}
 	end := bodyWidth + gutter
 	next := func(width length, right bool) column {

@@ -13,14 +13,22 @@ import (
 
 	"codeberg.org/go-pdf/fpdf"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // ContentType is the media type of a document.
 const ContentType = "application/pdf"
 
+// ReasonTooManyPages refuses a document of several statements that would need too much memory.
+const ReasonTooManyPages = "TooManyPages"
+
+// The library holds a document in memory, about 75 kB per full page.
+const maxPages, linesPerPage = 3000, 40
+
 // Write writes one document in which each statement starts a page. If a statement has text that
-// cannot be printed, it writes nothing and returns a [*TextError].
+// cannot be printed, it writes nothing and returns a [*TextError]. Several statements with more than
+// about 3,000 pages in all are a *bill.RefusalError.
 func Write(w io.Writer, statements ...statement.Statement) error {
 	for i := range statements {
 		if problems := Check(&statements[i]); len(problems) > 0 {
@@ -34,6 +42,14 @@ func Write(w io.Writer, statements ...statement.Statement) error {
 func WriteAvailable(w io.Writer, statements ...statement.Statement) error {
 	if len(statements) == 0 {
 		return errors.New("cannot write a PDF without statements")
+	}
+	var estimate int
+	for i := range statements {
+		estimate += 1 + len(statements[i].Lines)/linesPerPage
+	}
+	if estimate > maxPages && len(statements) > 1 {
+		return bill.Refuse(bill.Blocker{Reason: ReasonTooManyPages, Subject: fmt.Sprint(len(statements), " statements"), Message: fmt.Sprintf(
+			"One PDF would have about %d pages, and the limit is %d. Select fewer, or write one file each with kubectl finops statements --dir.", estimate, maxPages)})
 	}
 	d := newDocument(statements)
 	for _, s := range statements {

@@ -190,7 +190,7 @@ func TestText(t *testing.T) {
 		"Dinar":    {issued("KWD", usage("plan", meter.CPUHour, price(1, 32, "10.12345", "2"))), []string{"|10.1235|core-hours|2.000|20.247|"}},
 		"Negative": {issued("EUR", credit("plan", "Refund", -123456e6)), []string{"|Total credit to you, without tax|-123,456.00 EUR|"}},
 		"Earlier":  {issued("EUR", line("plan", statement.Charge, "storage/ssd", 1e6, statement.LineDetails{})), []string{"|storage (ssd)|Jan 2027|1.00|"}},
-		"Names":    {longNames(), []string{"|123,456,789,012,3", "(reference inc-4711)"}},
+		"Names":    {longNames(), []string{"|123,456,789,012,345.50|", "W-000001|Page 1 of", "(reference inc-4711)"}},
 		"Long":     {long(200), []string{"|200|Network|"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -222,7 +222,7 @@ func TestPageBreaks(t *testing.T) {
 // A closed month must always give the same bytes. The layout, the texts, the library, the fonts and
 // Go's compression all affect them, so a new sum needs a note in docs/operations/upgrade.md.
 func TestBytes(t *testing.T) {
-	const want = "1a7a667ac871888472c1d7e8822c3a72d322492069b6e9b005bac3b8ac1acf41"
+	const want = "c889eeea07a46a573c68316e546c109c4695d37a177250539f6d6b17429078e3"
 	for range 2 {
 		if got := fmt.Sprintf("%x", sha256.Sum256(write(t, short(), contract(), long(60)))); got != want {
 			t.Errorf("got SHA-256 %s, want %s", got, want)
@@ -232,7 +232,7 @@ func TestBytes(t *testing.T) {
 
 func TestUnprintableText(t *testing.T) {
 	for name, want := range map[string]rune{
-		"株式会社": '株', "שלום": 'ש', "شركة": 'ش', "ok 🙂": '🙂', "a\u202eb": '\u202e', "a\x00": 0, "\xff": '\ufffd', "\uf001": '\uf001', "ไทย": 'ไ',
+		"\u682a\u5f0f\u4f1a\u793e": '\u682a', "שלום": 'ש', "شركة": 'ش', "ok 🙂": '🙂', "a\u202eb": '\u202e', "a\x00": 0, "\xff": '\ufffd', "\uf001": '\uf001', "ไทย": 'ไ',
 	} {
 		s := contract()
 		s.BillTo.Name = name
@@ -247,12 +247,20 @@ func TestUnprintableText(t *testing.T) {
 	}
 
 	var document bytes.Buffer
-	if err := pdf.WriteAvailable(&document, issued("EUR", credit("plan", "障害", -1e6)), short()); err != nil {
+	if err := pdf.WriteAvailable(&document, issued("EUR", credit("plan", "\u969c\u5bb3", -1e6)), short()); err != nil {
 		t.Fatal(err)
 	}
 	got := pages(t, document.Bytes())
 	wantTexts(t, got[0], "|Statement INV-000042 is not included|", "inc-4711", "U+969C")
 	wantTexts(t, got[1], "|97.94 EUR|")
+}
+
+func TestPageLimit(t *testing.T) {
+	var document bytes.Buffer
+	err := pdf.Write(&document, slices.Repeat([]statement.Statement{short()}, 3001)...)
+	if refusal, ok := errors.AsType[*bill.RefusalError](err); !ok || refusal.Blockers[0].Reason != pdf.ReasonTooManyPages || document.Len() > 0 {
+		t.Errorf("got %v and %d bytes", err, document.Len())
+	}
 }
 
 func TestFileName(t *testing.T) {

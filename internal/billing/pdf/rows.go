@@ -38,7 +38,7 @@ func (s style) width(text string) length {
 	return sum * s.size / 1000
 }
 
-// wrap breaks text at spaces, and a word that is too long after a slash or hyphen, or else anywhere.
+// wrap breaks text at spaces, and a word that is too long after a slash, hyphen or comma, or else anywhere.
 func (s style) wrap(text string, width length) (lines []string) {
 	for text = strings.Join(strings.Fields(clean(text)), " "); text != ""; {
 		end := len(text)
@@ -46,7 +46,7 @@ func (s style) wrap(text string, width length) (lines []string) {
 			end = s.fitting(text, width)
 			if space := strings.LastIndexByte(text[:min(end+1, len(text))], ' '); space > 0 {
 				end = space
-			} else if mark := strings.LastIndexAny(text[:end], "/-"); mark > end/2 {
+			} else if mark := strings.LastIndexAny(text[:end], "/-,"); mark > end/2 {
 				end = mark + 1
 			}
 		}

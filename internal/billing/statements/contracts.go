@@ -156,7 +156,7 @@ func (c closeCheck) checkContract(ctx context.Context, d directory, q report.Mon
 		}
 	}
 	if err == nil && c.detailed() {
-		c.checkContractDetails(d, settled.Contracts[0])
+		c.checkContractDetails(settled.Contracts[0])
 	}
 	return err
 }

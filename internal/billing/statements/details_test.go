@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -151,12 +152,13 @@ charge 72.61 → 72.61`, "\n")...)
 	wantFound(`UPDATE billing_periods SET number_prefix = 'X' WHERE period = '2027-02-01Z';
 		UPDATE statements SET details = jsonb_set(details, '{credits,0,leftMicros}', '"1"') WHERE serial = 1;
 		UPDATE statements SET details = jsonb_set(details, '{credits,0,grantedMicros}', '"2"') WHERE serial = 3;
+		UPDATE statements SET details = jsonb_set(details, '{tenant}', '"other"') WHERE serial = 2;
 		UPDATE statement_lines SET quantity = 31 WHERE serial = 1 AND line = 1;
 		UPDATE statement_lines SET details = jsonb_set(details, '{terms,included}', '"0"') WHERE serial = 1 AND line = 3;
 		UPDATE statement_lines SET details = jsonb_set(details, '{percent}', '"11"') WHERE serial = 1 AND line = 6;
 		UPDATE statement_lines SET details = details #- '{prices,0}' WHERE serial = 2 AND line = 1;
 		UPDATE statement_lines SET service_from = '2027-01-01Z' WHERE serial = 2 AND line = 3`,
-		"expected number X-000003", "1 micros left of credit starter; the adjustments leave 600000000", "2 micros granted as credit starter",
+		"expected number X-000003", `names the tenant "other"`, "1 micros left of credit starter; the adjustments leave 600000000", "2 micros granted as credit starter",
 		"INV-000001 has line 1 with the details", "INV-000001 has line 3 with", "INV-000001 has line 6 with", "its prices add up to 8820000", "INV-000002 has line 3 with")
 
 	// Nothing that can change reaches an issued statement.
@@ -172,12 +174,36 @@ charge 72.61 → 72.61`, "\n")...)
 	wantFound("UPDATE statement_lines SET quantity = 31 WHERE serial = 1 AND line = 1", "31 × 10, which is not 300000000 micros")
 }
 
+func TestFeeDetails(t *testing.T) {
+	f := newFixture(t)
+	fee := func(name, terms string, activated, deactivated time.Time, rows ...charges) {
+		for i := range rows {
+			rows[i].UnitPrice = 31 * unit
+		}
+		f.Charge(f.Subscription(subscription{
+			Namespace: "a", Name: name, Offering: "catalogue/" + name, ActivatedAt: activated, DeactivatedAt: deactivated, Fee: `{"priceMicros": 31000000, ` + terms + `}`,
+		}), rows...)
+	}
+	var active time.Time
+	first, last := charges{Hour: at("2027-01"), Quantity: "0"}, charges{Hour: at("2027-01-31T23"), Micros: 31 * unit}
+	fee("daily", `"tickAlignment": "DayBoundary", "period": "1"`, at("2027-01-30T12"), active, charges{Hour: at("2027-01-30T23"), Micros: 15_500_000}, last)
+	fee("ended", `"tickAlignment": "MonthBoundary", "period": "1", "proration": "Exact"`, at("2026-12"), at("2027-01-11"), first, charges{Hour: last.Hour, Micros: 10 * unit})
+	fee("full", `"tickAlignment": "MonthBoundary", "period": "1"`, at("2026-12"), at("2027-01-11"), first, last)
+	fee("quarterly", `"tickAlignment": "MonthBoundary", "period": "3"`, at("2026-08"), active, first, last)
+	f.want(shown(f.close(closeRequest("2027-01", statements.Waivable...)).Statements), "default-000001 to a",
+		"Subscription fee, 30–31 Jan 2027: 1.50 days × 31.00 = 46.50", "Prorated for the time from 30 Jan 2027 12:00 to 1 Feb 2027 00:00 UTC.",
+		"Subscription fee, 1–10 Jan 2027: 0.3226 month × 31.00 = 10.00", "Prorated for the time from 1 Jan 2027 00:00 to 11 Jan 2027 00:00 UTC.",
+		"Subscription fee, 1–31 Jan 2027: 1 month × 31.00 = 31.00", "Subscription fee, 1 Nov 2026 – 31 Jan 2027: 1 × 3 months × 31.00 = 31.00",
+		"charge 118.50 → 118.50")
+	f.want(f.differences())
+}
+
 func TestIssuerAndPrefixCarryOver(t *testing.T) {
 	f := newFixture(t)
 	f.subscribe("a", "web", charges{Hour: at("2027-01-10"), Micros: 1}, charges{Hour: at("2027-02-10"), Micros: 1}, charges{Hour: at("2027-03-10"), Micros: 1})
 	first, second, third := closeRequest("2027-01"), closeRequest("2027-02"), closeRequest("2027-03")
 	first.Issuer, first.NumberPrefix, first.IssuerDetails = "Platform", "2027/", statement.IssuerDetails{Address: []string{"Street", "Town"}, Email: "a@example.com", TaxID: "DE1"}
-	second.IssuerDetails.TaxID = "税"
+	second.IssuerDetails.TaxID = "\u7a0e"
 	third.NumberPrefix, third.IssuerDetails = statements.None, statement.IssuerDetails{Address: []string{statements.None}, TaxID: statements.None}
 
 	var got []string
@@ -191,7 +217,7 @@ func TestIssuerAndPrefixCarryOver(t *testing.T) {
 		s := f.list(report.Scope{}, month)[0]
 		got = append(got, fmt.Sprintf("%s %s %v", s.Number, s.Issuer, s.IssuerDetails))
 	}
-	f.want(got, "TextNotPrintable a", "2027/000001 Platform {[Street Town] a@example.com DE1}", "2027/000002 Platform {[Street Town] a@example.com 税}",
+	f.want(got, "TextNotPrintable a", "2027/000001 Platform {[Street Town] a@example.com DE1}", "2027/000002 Platform {[Street Town] a@example.com \u7a0e}",
 		"default-000003 Platform {[] a@example.com }")
 	f.want(f.differences())
 

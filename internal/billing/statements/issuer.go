@@ -10,7 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// None, as an issuer detail or the number prefix of a CloseRequest, removes that of the previous close.
+// None removes an issuer detail or the number prefix of the previous close.
 const None = "-"
 
 // maxAddressLines limits the issuer's address.

@@ -15,9 +15,10 @@ import (
 
 func (c closeCheck) detailed() bool { return c.FormatVersion >= statement.DetailedFormat }
 
-// checkDetails compares the quantities and prices with their lines and charges, and the credit
-// left with the adjustments. charges and dropped are the results of readCharges.
-func (c closeCheck) checkDetails(ctx context.Context, snap *report.Snapshot, charges []chargeSum, dropped func(statement.LineKey) bool) error {
+// checkDetails compares the quantities and prices with their lines and charges, the tenant with the
+// Subscriptions and the credit left with the adjustments. charges and dropped are the
+// results of readCharges.
+func (c closeCheck) checkDetails(ctx context.Context, snap *report.Snapshot, d directory, charges []chargeSum, dropped func(statement.LineKey) bool) error {
 	if !c.detailed() {
 		return nil
 	}
@@ -26,20 +27,26 @@ func (c closeCheck) checkDetails(ctx context.Context, snap *report.Snapshot, cha
 		return err
 	}
 	drawn, err := drawnThrough(ctx, snap, c.month)
+	if err != nil {
+		return err
+	}
 	for i := range c.stored {
 		s := &c.stored[i]
+		if want := d.tenant(s); s.Tenant != want {
+			c.reportf("%s names the tenant %q; its Subscriptions had %q", s.Number, s.Tenant, want)
+		}
 		for j := range s.Lines {
 			if l := &s.Lines[j]; l.Kind == statement.Charge && (c.uid == "" || l.UID == c.uid) {
 				c.checkPrices(s, l, prices, dropped(l.LineKey))
 			}
 		}
 		for _, b := range s.Credits {
-			if left := max(0, b.Granted-bill.Micros(drawn[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}])); err == nil && left != b.Left {
+			if left := max(0, b.Granted-bill.Micros(drawn[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}])); left != b.Left {
 				c.reportf("%s shows %d micros left of credit %s; the adjustments leave %d", s.Number, b.Left, b.ID, left)
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list priceList, dropped bool) {
@@ -54,6 +61,9 @@ func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list 
 	}
 	if dropped {
 		return
+	}
+	if l.FeePeriod == "" { // The Offering can be recorded after the close.
+		list.fees = nil
 	}
 	want := list.details(s.Currency, l)
 	if l.Source() == meter.Subscription && len(want.Prices) == len(l.Prices) && list.fees[l.UID].Ended() {
@@ -81,7 +91,7 @@ func multiplies(p statement.Price) bool {
 }
 
 // checkContractDetails compares the details of the contract lines of one month with its settlement.
-func (c closeCheck) checkContractDetails(d directory, result settlement.ContractResult) {
+func (c closeCheck) checkContractDetails(result settlement.ContractResult) {
 	explained, period, id := result.Explain(), result.Record.Period.String(), statement.Optional(statement.ContractID(c.month))
 	granted := map[contract.CreditKey]bill.Micros{}
 	for _, a := range result.Record.Accounts {
@@ -95,7 +105,11 @@ func (c closeCheck) checkContractDetails(d directory, result settlement.Contract
 		for j := range s.Lines {
 			// With --subscription, the other Subscriptions of an account were not read.
 			if l := &s.Lines[j]; l.AdjustmentID == id && l.Period == period && (c.uid == "" || l.UID == c.uid && s.AccountUID == "") {
-				c.compareDetails(s, l, d.contractDetails(explained, s, l))
+				// Whether one namespace had a whole pool depends on uids that can be recorded after the close.
+				shown := func(p *settlement.Pool) bool {
+					return p.AccountUID == s.AccountUID && (p.AccountUID != "" || l.Terms != nil)
+				}
+				c.compareDetails(s, l, explained.Details(s, l, shown))
 			}
 		}
 		for _, b := range s.Credits {

@@ -71,7 +71,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot) error
 	if c.FormatVersion == statement.MonthlyIdleFormat {
 		err = c.checkMonthlyIdle(ctx, snap, cutoffs, adjustments, dropped)
 	} else {
-		err = errors.Join(c.checkSettlements(ctx, snap, d, adjustments), c.checkContracts(ctx, snap, d, adjustments), c.checkDetails(ctx, snap, charges, dropped))
+		err = errors.Join(c.checkSettlements(ctx, snap, d, adjustments), c.checkContracts(ctx, snap, d, adjustments), c.checkDetails(ctx, snap, d, charges, dropped))
 	}
 	slices.Sort(c.result.Differences[first:])
 	return err

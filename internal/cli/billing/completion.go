@@ -38,7 +38,11 @@ func (o *options) addCompletion(cmd *cobra.Command) {
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		// It fails only for a flag that has a completion of its own.
 		_ = cmd.RegisterFlagCompletionFunc(f.Name, func(cmd *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
-			return o.complete(cmd.Context(), f.Name, typed)
+			values, directive := o.complete(cmd.Context(), f.Name, typed)
+			if extra := cmd.Annotations[extraOutput]; f.Name == "output" && extra != "" && strings.HasPrefix(extra, typed) {
+				values = append(values, extra)
+			}
+			return values, directive
 		})
 	})
 	for _, child := range cmd.Commands() {

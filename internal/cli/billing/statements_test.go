@@ -40,7 +40,7 @@ func TestStatementFiles(t *testing.T) {
 	}
 	const credit = "adjust --period 2027-01 --kind credit --amount=-1 --currency EUR "
 	run(0, credit+"--id c1 --subscription a/web --reason Störung")
-	run(0, credit+"--id c2 --subscription b/web --reason 障害")
+	run(0, credit+"--id c2 --subscription b/web --reason \u969c\u5bb3")
 	run(exitFailed, "statements --period 2027-01 -o pdf", "no such statements")
 	run(0, "close --period 2027-01 --dry-run", "no --issuer", "TextNotPrintable (b)", "the reason of adjustment c2 contains U+969C")
 	run(0, "close --period 2027-01 --issuer Platform --issuer-address Street,1 --issuer-address Town --issuer-tax-id DE1 --number-prefix R/27/", "R/27/000003")

@@ -7,8 +7,13 @@ import (
 
 func TestNumberPrefix(t *testing.T) {
 	for _, c := range [][3]string{
-		{"", "default", "default-000007"}, {"", "eu", "eu-000007"}, {"INV", "default", "INV-000007"}, {"INV-", "default", "INV-000007"},
-		{"INV", "eu", "INV-eu-000007"}, {"2027/", "eu", "2027/eu-000007"}, {"A1", "default", "A1-000007"},
+		{"", "default", "default-000007"},
+		{"", "eu", "eu-000007"},
+		{"INV", "default", "INV-000007"},
+		{"INV-", "default", "INV-000007"},
+		{"INV", "eu", "INV-eu-000007"},
+		{"2027/", "eu", "2027/eu-000007"},
+		{"A1", "default", "A1-000007"},
 	} {
 		if got := Number(c[0], c[1], 7); got != c[2] {
 			t.Errorf("got %s, want %s", got, c[2])
