@@ -118,6 +118,9 @@ func unreadable(err error) Check {
 	if pg, ok := errors.AsType[*pgconn.PgError](err); apierrors.IsForbidden(err) || ok && pg.Code == pgerrcode.InsufficientPrivilege {
 		return newCheck(Skipped, "Run the check as a user with this permission.", "%v", err)
 	}
+	if apierrors.IsUnauthorized(err) {
+		return newCheck(Fail, "The kubeconfig's credentials may have expired. Log in again, or select another --context.", "%v", err)
+	}
 	return newCheck(Fail, "Check the connection settings, and that the plugin and the provider have the same version.", "%v", err)
 }
 

@@ -48,11 +48,12 @@ The export holds what the month's statements hold or, while it is open, what is 
 			return o.export(cmd.Context(), q, file)
 		},
 	}
+	q.Format, q.Granularity = export.CSV, focus.Day
 	flags := cmd.Flags()
 	flags.StringVar(&period, "period", "", "The `MONTH` to export, such as 2027-01 or last-month")
-	flags.StringVar((*string)(&q.Format), "format", string(export.CSV), "File `FORMAT`: csv or parquet; the extension .parquet of --file selects it too")
+	flags.Var(lowercase((*string)(&q.Format)), "format", "File `FORMAT`: csv or parquet; the extension .parquet of --file selects it too")
 	flags.StringVar(&file, "file", stdoutPath, "Write to `PATH`, replacing it only once the export is complete; - is standard output")
-	flags.StringVar((*string)(&q.Granularity), "granularity", string(focus.Day), "Sum charges per `UNIT`: hour, day or month")
+	flags.Var(lowercase((*string)(&q.Granularity)), "granularity", "Sum charges per `UNIT`: hour, day or month")
 	flags.StringVar((*string)(&q.Version), "focus-version", string(focus.V12), "FOCUS `VERSION`: 1.2, 1.3 or 1.4")
 	flags.BoolVar(&q.IncludeProvisional, "include-provisional", false, "Include the charges of an open month that may still change")
 	o.addAccountFlag(cmd)

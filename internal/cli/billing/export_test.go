@@ -24,7 +24,7 @@ func TestExport(t *testing.T) {
 		return runPlugin(t, db.DSN, append([]string{"export", "--period", "last-month", "-n", "a"}, args...)...).wantCode(t, code)
 	}
 
-	for flags, rows := range map[string]int{"": 2, "--granularity hour": 48, "--granularity month": 1, "--include-provisional": 3} {
+	for flags, rows := range map[string]int{"": 2, "--granularity hour": 48, "--granularity Month --format CSV -o Table": 1, "--include-provisional": 3} {
 		wantEqual(t, 1+rows, strings.Count(run(0, strings.Fields(flags)...).stdout, "\r\n"))
 	}
 	wantEqual(t, true, strings.Contains(run(0, "--focus-version", "1.4").stdout, "InvoiceDetailId"))

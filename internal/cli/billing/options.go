@@ -41,7 +41,8 @@ func (o *options) addFlags(root *cobra.Command) {
 	o.kube = plugin.AddConnectionFlags(root)
 	flags.StringSliceVarP(&o.namespaces, "namespace", "n", nil, "Show only these namespaces: `NS[,NS]`")
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
-	flags.StringVarP(&o.output, "output", "o", outputTable, "Output `FORMAT`: table, json, yaml or csv; statements also has pdf")
+	o.output = outputTable
+	flags.VarP(lowercase(&o.output), "output", "o", "Output `FORMAT`: table, json, yaml or csv; statements also has pdf")
 	flags.DurationVar(&o.clockOffset, "clock-offset", 0, "Offset added to the clock, as on the provider; for tests only")
 	flags.BoolVar(&o.database, "database", false, "Connect to the PostgreSQL database in POSTGRES_CONNECTION_STRING instead of the billing API")
 }

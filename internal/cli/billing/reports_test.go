@@ -111,4 +111,5 @@ func TestRejectedCredentials(t *testing.T) {
 		wantText(t, "may have expired. Log in again", got.stderr)
 		wantEqual(t, "", got.stdout)
 	}
+	wantText(t, "may have expired. Log in again", runPlugin(t, "", "doctor", "--server", server.URL).wantCode(t, exitFailed).stdout)
 }

@@ -68,7 +68,7 @@ func newRootCommand(o *options) *cobra.Command {
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			err := errors.Join(cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(), o.validate(cmd))
+			err := errors.Join(cmd.ValidateRequiredFlags(), o.validate(cmd))
 			o.parsed = err == nil
 			return err
 		},

@@ -36,6 +36,7 @@ func TestUsageErrorsShowTheFix(t *testing.T) {
 		"bill --by team":                   "label:cost-center",
 		"bill --by label:":                 "label:cost-center",
 		"bill --by day,day":                "repeated",
+		"bill --by Label:Team,label:Team":  `"label:Team" is repeated`,
 		"bill --subscription=":             "NAMESPACE/NAME",
 		"bill --namespace=":                "-n acme,acme-labs",
 		"bill -o xml":                      "table, json, yaml or csv",

@@ -46,6 +46,8 @@ func TestPushWithTLSAndCredentials(t *testing.T) {
 	wantText(t, shell{}.run(t, exitFailed, push), "CA bundle")
 	push += " --ca-file " + writeFile(t, "ca.crt", string(r.Config.CABundle))
 	wantText(t, shell{}.run(t, exitFailed, push), "requires a username and password")
+	wantText(t, shell{}.run(t, exitFailed, push+" --username me"), "--username needs --password-stdin")
+	wantText(t, shell{}.run(t, exitFailed, push+" --password-stdin"), "--password-stdin needs --username")
 	login := push + " --password-stdin --username " + registrytest.Username
 	wantText(t, shell{}.run(t, exitFailed, login), "has no password")
 	wantText(t, shell{stdin: "wrong"}.run(t, exitFailed, login), "HTTP 401")

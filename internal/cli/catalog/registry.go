@@ -53,7 +53,18 @@ func (f *registryFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.caFile, "ca-file", "", "Also trust the PEM certificates in `FILE`")
 	cmd.Flags().StringVar(&f.username, "username", "", "Registry `USER` (default: from the Docker configuration)")
 	cmd.Flags().BoolVar(&f.passwordStdin, "password-stdin", false, "Read the registry password from standard input")
-	cmd.MarkFlagsRequiredTogether("username", "password-stdin")
+}
+
+// checkLogin names the missing one of --username and --password-stdin. The error of a cobra flag
+// group does not say how to fix it.
+func checkLogin(cmd *cobra.Command) error {
+	switch given := cmd.Flags().Changed; {
+	case given("username") && !given("password-stdin"):
+		return errors.New("--username needs --password-stdin: add it, and pipe the password to the command")
+	case given("password-stdin") && !given("username"):
+		return errors.New("--password-stdin needs --username: add it, or remove both to use the Docker configuration")
+	}
+	return nil
 }
 
 // open returns a client for a registry on the command line. It sends no request.

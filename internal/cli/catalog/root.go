@@ -87,7 +87,7 @@ func newRootCommand(o *options, program string) *cobra.Command {
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			err := errors.Join(cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups(), o.validate(cmd))
+			err := errors.Join(cmd.ValidateRequiredFlags(), checkLogin(cmd), o.validate(cmd))
 			o.parsed = err == nil
 			return err
 		},

@@ -37,7 +37,9 @@ var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|accou
 func ParseKeys(text string) ([]Key, error) {
 	var keys []Key
 	for name := range strings.SplitSeq(text, ",") {
-		key := Key(strings.TrimSpace(name))
+		trimmed := strings.TrimSpace(name)
+		kind, _, _ := strings.Cut(trimmed, ":") // Only a label's name is case-sensitive.
+		key := Key(strings.ToLower(kind) + trimmed[len(kind):])
 		if !validKey.MatchString(string(key)) {
 			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, "+
 				"workload, usage-namespace, label:NAME or namespace-label:NAME, such as tenant,label:cost-center", name)
