@@ -48,7 +48,8 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 	if len(all) == 0 {
 		return all, err
 	}
-	r, err := s.sumAccounts(ctx, month, all, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, true)
+	ignore := func(bill.Entry) error { return nil }
+	r, err := s.sumAccounts(ctx, month, all, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, ignore, true)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +58,7 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 	}
 	last := bill.MonthOf(month.From.AddDate(0, -1, 0))
 	if !last.From.Before(r.contracts.closes.firstOpen()) {
-		_, err = s.sumAccounts(ctx, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, false)
+		_, err = s.sumAccounts(ctx, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, ignore, false)
 		return all, err
 	}
 	for _, a := range all {
@@ -72,8 +73,10 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 	})
 }
 
-// sumAccounts adds a month's entries to the selected sums of each account.
-func (s *Snapshot) sumAccounts(ctx context.Context, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, forecast bool) (*entryReader, error) {
+// sumAccounts adds a month's entries to the selected sums of each account, and passes the rest to others.
+func (s *Snapshot) sumAccounts(
+	ctx context.Context, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
+) (*entryReader, error) {
 	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}}, nil)
 	if err != nil {
 		return nil, err
@@ -89,7 +92,7 @@ func (s *Snapshot) sumAccounts(ctx context.Context, month bill.Period, all map[s
 		if a := all[e.Version.AccountUID]; a != nil {
 			return errors.Join(sums(a).Add(e.Currency, e.Amount), expecting(expect)(e, provisional))
 		}
-		return nil
+		return others(e)
 	})
 	if err != nil || !forecast {
 		return r, err

@@ -50,6 +50,9 @@ type flags struct {
 	metricsCertName string
 	metricsCertKey  string
 
+	maxAccounts      int
+	maxAccountsGiven bool
+
 	webhookAddress  string
 	webhookCertPath string
 	webhookCertName string
@@ -101,6 +104,7 @@ func (f *flags) bind() *flag.FlagSet {
 	set.StringVar(&f.metricsCertPath, "metrics-cert-path", "", "directory of the metrics server certificate (default: a self-signed certificate)")
 	set.StringVar(&f.metricsCertName, "metrics-cert-name", "tls.crt", "certificate file name in --metrics-cert-path")
 	set.StringVar(&f.metricsCertKey, "metrics-cert-key", "tls.key", "key file name in --metrics-cert-path")
+	set.IntVar(&f.maxAccounts, "metrics-max-accounts", 1000, "most accounts, and most budgets of Subscriptions, whose amounts are metrics; 0 exports none, and is the default with --metrics-secure=false")
 
 	set.StringVar(&f.webhookAddress, "webhook-bind-address", ":9443", "address of the webhook server")
 	set.StringVar(&f.webhookCertPath, "webhook-cert-path", "", "directory of the webhook certificate (default: TLS_SERVER_CERTS_DIR); webhooks are disabled if neither is set")
@@ -154,6 +158,9 @@ func parse(args []string, output io.Writer) (*flags, error) {
 		}
 		return nil, err
 	}
+	set.Visit(func(given *flag.Flag) {
+		f.maxAccountsGiven = f.maxAccountsGiven || given.Name == "metrics-max-accounts"
+	})
 	if f.zap.StacktraceLevel == nil && !f.debug && !f.zap.Development {
 		// Log errors without a stack trace unless debugging.
 		if err := set.Set("zap-stacktrace-level", "panic"); err != nil {
@@ -161,6 +168,15 @@ func parse(args []string, output io.Writer) (*flags, error) {
 		}
 	}
 	return f, errors.Join(f.check(set)...)
+}
+
+// accountLimit returns the number of accounts whose amounts are exported. Amounts are
+// confidential, so an endpoint without authorization has them only on request.
+func (f *flags) accountLimit() int {
+	if f.metricsAddress == "0" || !f.metricsSecure && !f.maxAccountsGiven {
+		return 0
+	}
+	return f.maxAccounts
 }
 
 // guard returns the policy selected by --offering-guard.
@@ -181,6 +197,9 @@ func (f *flags) check(set *flag.FlagSet) []error {
 	}
 	if f.maxReconcileRate < 1 {
 		errs = append(errs, fmt.Errorf("--max-reconcile-rate must be at least 1, not %d", f.maxReconcileRate))
+	}
+	if f.maxAccounts < 0 {
+		errs = append(errs, fmt.Errorf("--metrics-max-accounts must be 0 or more, not %d", f.maxAccounts))
 	}
 	if _, _, err := splitAddress(f.webhookAddress); err != nil {
 		errs = append(errs, fmt.Errorf("--webhook-bind-address must be an address such as :9443: %w", err))

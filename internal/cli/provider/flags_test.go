@@ -137,3 +137,25 @@ func TestErrorLogStackTraces(t *testing.T) {
 		})
 	}
 }
+
+// An upgrade must not publish amounts on an endpoint that anyone can read.
+func TestAccountLimit(t *testing.T) {
+	for args, want := range map[string]int{
+		"--metrics-max-accounts=5":                                                     0,
+		"--metrics-bind-address=:8443":                                                 1000,
+		"--metrics-bind-address=:8443 --metrics-max-accounts=0":                        0,
+		"--metrics-bind-address=:8080 --metrics-secure=false":                          0,
+		"--metrics-bind-address=:8080 --metrics-secure=false --metrics-max-accounts=5": 5,
+	} {
+		f, err := parse(strings.Fields(args), io.Discard)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.accountLimit(); got != want {
+			t.Errorf("%s: the limit is %d, want %d", args, got, want)
+		}
+	}
+	if _, err := parse([]string{"--metrics-max-accounts=-1"}, io.Discard); err == nil || !strings.Contains(err.Error(), "0 or more") {
+		t.Errorf("a negative limit: got %v, want an error that names the range", err)
+	}
+}

@@ -17,8 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 )
 
-// newMirror adds three runnables to the manager: the database connection, the
-// watcher that exports metrics from it, and the mirror, which records the history of
+// newMirror adds these runnables to the manager: the database connection, the
+// watchers that export metrics from it, and the mirror, which records the history of
 // Offerings and Subscriptions in it. Both results are nil with --skipDBConnection.
 func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment, db postgres.Config, now clock.PassiveClock) (*mirror.Mirror, *database.Watcher, error) {
 	if f.skipDBConnection {
@@ -33,6 +33,14 @@ func newMirror(ctx context.Context, mgr ctrl.Manager, f *flags, env environment,
 	watcher := database.NewWatcher(connection, env.clusterID, env.limits, now, logging.NewLogrLogger(log))
 	if err := errors.Join(mgr.Add(connection), mgr.Add(watcher), watcher.Register(metrics.Registry)); err != nil {
 		return nil, nil, fmt.Errorf("cannot add the database connection: %w", err)
+	}
+	if limit := f.accountLimit(); limit > 0 {
+		amounts := database.NewSpendingWatcher(connection, env.clusterID, limit, now, logging.NewLogrLogger(log))
+		if err := errors.Join(mgr.Add(amounts), amounts.Register(metrics.Registry)); err != nil {
+			return nil, nil, fmt.Errorf("cannot add the account metrics: %w", err)
+		}
+	} else if !f.metricsSecure && !f.maxAccountsGiven {
+		log.Info("the metrics have no amounts, because --metrics-secure=false lets anyone read them; set --metrics-max-accounts to export them anyway")
 	}
 	m := mirror.New(connection, env.clusterID, now)
 	if err := mgr.Add(m); err != nil {

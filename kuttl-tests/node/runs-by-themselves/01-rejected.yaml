@@ -22,3 +22,4 @@ commands:
       token=$(kubectl create token prometheus -n acme) # The result for the previous token is cached.
       assert_response 200 --token="$token"
       "$HARNESS" get --token="$token" "https://$pod:8443/metrics" | grep -q '^finops_subscriptions{state="active"} 2'
+      "$HARNESS" get --token="$token" "https://$pod:8443/metrics" | grep -q '^finops_account_metrics_available 1'

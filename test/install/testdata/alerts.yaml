@@ -30,6 +30,67 @@ tests:
       - expr: count(count_over_time(ALERTS{alertstate="firing"}[8h]))
         eval_time: 4h
         exp_samples: []
+  - name: budget alerts name the account once, survive a change of leader and end with the month
+    interval: 1m
+    input_series: # Pod a stops after 30 minutes, pod b starts 8 minutes later, and the month ends after 90.
+      - {series: 'up{job="finops-operator-controller-manager-metrics-service"}', values: 1x120}
+      - {series: finops_allocation_doubtful_hours, values: 0x120}
+      - {series: 'finops_account_month_to_date_amount{account="acme", currency="EUR", namespace="finops", pod="a"}', values: 79.999999x9 80x19 stale}
+      - {series: 'finops_account_month_to_date_amount{account="acme", currency="EUR", namespace="finops", pod="b"}', values: _x38 80x51 0x30}
+      - {series: 'finops_account_month_to_date_amount{account="acme", currency="USD", namespace="finops", pod="b"}', values: 500x120}
+      - {series: 'finops_account_month_to_date_amount{account="namespace/acme", currency="EUR"}', values: 500x120}
+      - {series: 'finops_account_budget_threshold_amount{account="acme", currency="EUR", percent="80", pod="a"}', values: 80x60 stale}
+      - {series: 'finops_account_budget_threshold_amount{account="acme", currency="EUR", percent="80", pod="b"}', values: _x38 80x82}
+      - {series: 'finops_account_budget_threshold_amount{account="acme", currency="EUR", percent="100", pod="b"}', values: 100x120}
+      - {series: 'finops_account_budget_amount{account="acme", currency="EUR"}', values: 100x120}
+      - {series: 'finops_account_forecast_amount{account="acme", currency="EUR"}', values: 120x89 100x30}
+      - series: finops_subscription_budget_amount{account="namespace/labs", subscription_namespace="labs", subscription="web", currency="EUR", namespace="finops"}
+        values: 10x120
+      - series: finops_subscription_month_to_date_amount{account="namespace/labs", subscription_namespace="labs", subscription="web", currency="EUR", namespace="finops"}
+        values: 10x9 11.25x79 0x30
+      - series: finops_subscription_forecast_amount{account="namespace/labs", subscription_namespace="labs", subscription="web", currency="EUR", namespace="finops"}
+        values: 30x89 10x30
+      - {series: 'finops_account_metrics_omitted{kind="account", state="no_budget"}', values: 7x120}
+      - {series: finops_account_metrics_available, values: 1x89 0 1x29}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 5m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 110m, exp_samples: []}
+    alert_rule_test:
+      - alertname: "FinOpsBudgetThresholdReached"
+        eval_time: 35m
+        exp_alerts: &threshold
+          - exp_labels: {severity: warning, account: acme, currency: EUR, percent: "80"}
+            exp_annotations: {summary: "Account acme has reached 80% of its monthly budget, with 80.00 EUR."}
+      - {alertname: "FinOpsBudgetThresholdReached", eval_time: 55m, exp_alerts: *threshold}
+      - {alertname: "FinOpsBudgetForecastExceeded", eval_time: 55m}
+      - alertname: "FinOpsBudgetForecastExceeded"
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: info, account: acme, currency: EUR}
+            exp_annotations: {summary: "Account acme is forecast to exceed its monthly budget, with 120.00 EUR."}
+      - alertname: "FinOpsSubscriptionBudgetExceeded"
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, account: namespace/labs, subscription_namespace: labs, subscription: web, currency: EUR}
+            exp_annotations: {summary: "Subscription labs/web has exceeded its monthly budget, with 11.25 EUR."}
+      - alertname: "FinOpsSubscriptionBudgetForecastExceeded"
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: info, account: namespace/labs, subscription_namespace: labs, subscription: web, currency: EUR}
+            exp_annotations: {summary: "Subscription labs/web is forecast to exceed its monthly budget, with 30.00 EUR."}
+  - name: budgets have no metrics
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_account_metrics_omitted{kind="account", state="over_threshold"}', values: 1x12}
+      - {series: finops_account_metrics_available, values: 0x12}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="FinOpsBudgetsOmitted"}', value: 1}
+          - {labels: '{alertname="FinOpsBudgetsUnchecked"}', value: 1}
   - name: the controller is down
     interval: 5m
     input_series:

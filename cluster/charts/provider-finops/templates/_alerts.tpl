@@ -3,6 +3,7 @@ The alert rules. Thresholds scale with the longer CostJob interval, in hours.
 
 Replicas report the same values, hence max(). Totals that are read from the database
 are compared across pods, because increase() misses a change during a restart.
+Budget alerts look back 15 minutes, so that a restart does not resolve and repeat them.
 */}}
 {{- define "finops.alerts" -}}
 {{- $hours := 1 }}
@@ -74,6 +75,49 @@ are compared across pods, because increase() misses a change during a restart.
   labels: {severity: info}
   annotations:
     summary: A missing Subscription was ended and charged from its database record.
+{{- $account := "account, currency" }}
+{{- $subscription := "account, subscription_namespace, subscription, currency" }}
+- alert: FinOpsBudgetThresholdReached
+  expr: >-
+    max_over_time((max by ({{ $account }}) (finops_account_month_to_date_amount)
+    >= on ({{ $account }}) group_right () max by ({{ $account }}, percent) (finops_account_budget_threshold_amount))[15m:1m])
+  labels: {severity: warning}
+  annotations:
+    summary: {{`Account {{ $labels.account }} has reached {{ $labels.percent }}% of its monthly budget, with {{ printf "%.2f" $value }} {{ $labels.currency }}.`}}
+- alert: FinOpsBudgetForecastExceeded
+  expr: >-
+    max_over_time((max by ({{ $account }}) (finops_account_forecast_amount) > max by ({{ $account }}) (finops_account_budget_amount))[15m:1m])
+  for: 1h
+  labels: {severity: info}
+  annotations:
+    summary: {{`Account {{ $labels.account }} is forecast to exceed its monthly budget, with {{ printf "%.2f" $value }} {{ $labels.currency }}.`}}
+- alert: FinOpsSubscriptionBudgetExceeded
+  expr: >-
+    max_over_time((max by ({{ $subscription }}) (finops_subscription_month_to_date_amount)
+    > max by ({{ $subscription }}) (finops_subscription_budget_amount))[15m:1m])
+  labels: {severity: warning}
+  annotations:
+    summary: {{`Subscription {{ $labels.subscription_namespace }}/{{ $labels.subscription }} has exceeded its monthly budget, with {{ printf "%.2f" $value }} {{ $labels.currency }}.`}}
+- alert: FinOpsSubscriptionBudgetForecastExceeded
+  expr: >-
+    max_over_time((max by ({{ $subscription }}) (finops_subscription_forecast_amount)
+    > max by ({{ $subscription }}) (finops_subscription_budget_amount))[15m:1m])
+  for: 1h
+  labels: {severity: info}
+  annotations:
+    summary: {{`Subscription {{ $labels.subscription_namespace }}/{{ $labels.subscription }} is forecast to exceed its monthly budget, with {{ printf "%.2f" $value }} {{ $labels.currency }}.`}}
+- alert: FinOpsBudgetsOmitted
+  expr: max by (kind) (finops_account_metrics_omitted{state=~"over_threshold|over_forecast"}) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: Budgets that should alert have no metrics. Raise the chart value metrics.maxAccounts.
+- alert: FinOpsBudgetsUnchecked
+  expr: max(finops_account_metrics_available) == 0
+  for: 30m
+  labels: {severity: warning}
+  annotations:
+    summary: The controller cannot read the month's amounts, so budget alerts cannot fire. Check its log.
 - alert: FinOpsAllocationGap
   expr: max(finops_allocation_gap_hours) > 0
   for: {{ add 1 $hours }}h

@@ -85,11 +85,13 @@ func NewWatcher(c *Connection, clusterID string, l collection.Limits, now clock.
 
 // Register adds the Watcher to a registry. If the registry already has one, that
 // one stays.
-func (w *Watcher) Register(registry prometheus.Registerer) error {
-	err := registry.Register(w)
+func (w *Watcher) Register(registry prometheus.Registerer) error { return register(registry, w) }
+
+func register(registry prometheus.Registerer, c prometheus.Collector) error {
+	err := registry.Register(c)
 	var registered prometheus.AlreadyRegisteredError
 	if err != nil && !errors.As(err, &registered) {
-		return errors.Wrap(err, "cannot register collection metrics")
+		return errors.Wrap(err, "cannot register the metrics of the database")
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 var mirrorErrors = mirror.Errors.WithLabelValues("Subscription")
 
 // stateMetrics counts Subscriptions on each scrape. No label identifies a
-// Subscription, to limit cardinality and to keep billing data out of the metrics.
+// Subscription, to limit cardinality.
 //
 // A gate is a precondition for billing or for release, the removal of the finalizer.
 // Charges are parked, that is, withheld, if they exceed MAX_CHARGE_MICROS.
