@@ -172,9 +172,13 @@ func TestChartRejectsInvalidValues(t *testing.T) {
 		"opencost.url=http://u:hunter2@host":  "opencost.url contains credentials",
 		"prometheus.url=http://u:hunter2@h":   "prometheus.url contains credentials",
 		"prometheus.tokenSecret=a":            "need prometheus.url",
+		"webhookPort=443":                     "/webhookPort",
+		"webhookPort=8443":                    "webhookPort 8443 is taken",
+		"metrics.maxAccounts=-1":              "/metrics/maxAccounts",
 
 		"opencost.tokenSecret=a,opencost.useServiceAccountToken=true": "set only one of",
 		"prometheusRule.enabled=true,prometheusRule.disabled={Typo}":  "unknown alerts [Typo]",
+		"webhookPort=9443,extraArgs={--webhook-bind-address=:9000}":   "remove the flag",
 	} {
 		_, err := helmTemplate(t, "--set="+values)
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {

@@ -108,6 +108,8 @@ billingAPI:
   enabled: false
   # Replicas of the billing API.
   replicaCount: 2
+  # Container port of the billing API. 0 keeps the installed port, and otherwise means 10250.
+  port: 0
   # Replaces database.existingSecret, for a read-only role or a standby.
   existingSecret: ""
   # Flags of the billing API, for example [--api-max-queries=8].
@@ -180,6 +182,11 @@ networkPolicy:
   # Further egress rules, for example [{ports: [{port: 6432}]}].
   extraEgress: []
 
+metrics:
+  # Most accounts, and most budgets of Subscriptions, whose amounts are metrics. 0 exports
+  # no amounts.
+  maxAccounts: 1000
+
 serviceMonitor:
   # Scrape the controller's metrics. Needs the CRDs of the Prometheus Operator.
   enabled: false
@@ -201,6 +208,8 @@ prometheusRule:
 
 # With more replicas, the leader reconciles and all serve webhooks.
 replicaCount: 1
+# Container port of the webhooks. 0 keeps the installed port, and otherwise means 10250.
+webhookPort: 0
 # Controller flags, for example [--detect-parent-cycles].
 extraArgs: []
 # Variables of the controller and the billing API, for example [{name: SETTLE_DELAY, value: 10m}].

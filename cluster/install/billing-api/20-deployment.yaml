@@ -38,6 +38,7 @@ spec:
           args:
             - --mode=api
             - --api-cert-path=/etc/finops/serving
+            - --api-bind-address=:10250
           env:
             - name: POSTGRES_CONNECTION_STRING
               valueFrom:
@@ -48,7 +49,7 @@ spec:
               value: default
           ports:
             - name: https
-              containerPort: 9444
+              containerPort: 10250 # The default firewalls of EKS and GKE admit this port.
           livenessProbe:
             httpGet: {path: /healthz, port: https, scheme: HTTPS}
             initialDelaySeconds: 15

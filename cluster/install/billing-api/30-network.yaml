@@ -11,7 +11,8 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: # No selector matches the API server.
-        - {port: 9444, protocol: TCP}
+        - {port: 9444, protocol: TCP} # For older pods during an upgrade, and for previous-ports.
+        - {port: 10250, protocol: TCP}
   egress:
     - ports: # DNS; OpenShift's DNS pods listen on 5353
         - {port: 53, protocol: UDP}

@@ -37,6 +37,7 @@ spec:
             - --health-probe-bind-address=:8081
             - --metrics-bind-address=:8443
             - --webhook-cert-path=/tmp/k8s-webhook-server/serving-certs
+            - --webhook-bind-address=:10250
           env:
             - name: POSTGRES_CONNECTION_STRING
               valueFrom:
@@ -71,7 +72,7 @@ spec:
                   fieldPath: metadata.namespace
           ports:
             - name: webhooks
-              containerPort: 9443
+              containerPort: 10250 # The default firewalls of EKS and GKE admit this port.
             - name: metrics
               containerPort: 8443
             - name: probes

@@ -14,8 +14,9 @@ spec:
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: # webhooks (no selector matches the API server) and authenticated metrics
-        - {port: 9443, protocol: TCP}
+        - {port: 9443, protocol: TCP} # For older pods during an upgrade, and for previous-ports.
         - {port: 8443, protocol: TCP}
+        - {port: 10250, protocol: TCP}
   egress:
     - ports: # DNS; OpenShift's DNS pods listen on 5353
         - {port: 53, protocol: UDP}

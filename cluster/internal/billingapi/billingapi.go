@@ -124,7 +124,7 @@ func (b *Server) StartPods(ctx context.Context, image string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return "https://" + net.JoinHostPort(ip, "9444"), b.register(ctx, 443)
+	return "https://" + net.JoinHostPort(ip, "10250"), b.register(ctx, 443)
 }
 
 func (b *Server) clockFlag() string { return "--clock-offset=" + time.Until(b.now()).String() }

@@ -12,6 +12,9 @@ spec:
       replicas: 1 # With more replicas, the leader reconciles and all serve webhooks.
       selector: {}
       template:
+        metadata:
+          annotations:
+            prometheus.io/scrape: "false" # Scraping by annotation would lack TLS and a token.
         spec:
           # Without both security contexts Crossplane sets user 2000, which OpenShift rejects.
           securityContext:
@@ -28,7 +31,12 @@ spec:
               args:
                 - --leader-election
                 - --metrics-bind-address=:8443
-              ports:
+                - --webhook-bind-address=:10250
+              ports: # Crossplane finds the first two by name.
+                - name: webhook
+                  containerPort: 10250 # The default firewalls of EKS and GKE admit this port.
+                - name: metrics
+                  containerPort: 8443
                 - name: probes
                   containerPort: 8081
               livenessProbe:

@@ -29,6 +29,45 @@ These return "true" or nothing. They accept the values of an older chart, which
 {{ ternary "finops-operator-serving-cert" "webhook-server-cert" .Values.certManager.enabled }}
 {{- end }}
 
+{{/*
+finops.ports takes (list $ VALUE-NAME VALUE EXTRA-ARGS FLAG DEPLOYMENT PORT-NAME) and returns a
+JSON array: the port to serve on, then that of the installed Deployment, if any. Without a value,
+an upgrade keeps the installed port, on which the user's firewalls, NetworkPolicies and
+hostNetwork patches may depend.
+*/}}
+{{- define "finops.ports" -}}
+{{- $root := index . 0 }}
+{{- $port := index . 2 | default 0 | int }}
+{{- $flag := index . 4 }}
+{{- $portName := index . 6 }}
+{{- $installed := list }}
+{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "Deployment" $root.Release.Namespace (index . 5)) }}
+  {{- range .ports }}
+    {{- if eq (.name | default "") $portName }}{{ $installed = append $installed (int .containerPort) }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- $given := regexFindAll (printf "-%s=\\S*:[0-9]+" $flag) (index . 3 | default list | join " ") -1 | last | default "" | regexFind "[0-9]+$" | int }}
+{{- if and $port $given (ne $port $given) }}
+  {{- fail (printf "%s is %d, but extraArgs set --%s to port %d: remove the flag" (index . 1) $port $flag $given) }}
+{{- end }}
+{{- prepend $installed (coalesce $port $given (first $installed) 10250) | toJson }}
+{{- end }}
+
+{{- define "finops.webhookPorts" -}}
+{{ include "finops.ports" (list . "webhookPort" .Values.webhookPort .Values.extraArgs "webhook-bind-address" "finops-operator-controller-manager" "webhooks") }}
+{{- end }}
+
+{{/*
+finops.admit takes (list POLICY PORTS) and adds the result of finops.ports to the first ingress
+rule of a NetworkPolicy, so that old and new pods are reachable during an upgrade.
+*/}}
+{{- define "finops.admit" -}}
+{{- $rule := first (index . 0).spec.ingress }}
+{{- range index . 1 }}
+  {{- $_ := set $rule "ports" (append $rule.ports (dict "port" . "protocol" "TCP") | uniq) }}
+{{- end }}
+{{- end }}
+
 {{/* Pod settings that the controller and the hook Jobs share. */}}
 {{- define "finops.podSpec" -}}
 securityContext:

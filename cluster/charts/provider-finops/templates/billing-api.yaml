@@ -18,7 +18,10 @@
 {{- $env := list (dict "name" "POSTGRES_CONNECTION_STRING" "valueFrom" (dict "secretKeyRef" $dsn)) (dict "name" "CLUSTER_ID" "value" .Values.clusterID) }}
 {{- with $database.schema }}{{ $env = append $env (dict "name" "FINOPS_DB_SCHEMA" "value" .) }}{{ end }}
 {{- $_ := set $container "env" (concat $env (.Values.extraEnv | default list)) }}
-{{- $_ := set $container "args" (concat $container.args ($api.extraArgs | default list)) }}
+{{- $ports := include "finops.ports" (list . "billingAPI.port" $api.port $api.extraArgs "api-bind-address" $name "https") | fromJsonArray }}
+{{- $_ := set (first $container.ports) "containerPort" (first $ports) }}
+{{- $args := append (without $container.args "--api-bind-address=:10250") (printf "--api-bind-address=:%d" (first $ports | int)) }}
+{{- $_ := set $container "args" (concat $args ($api.extraArgs | default list)) }}
 {{- $_ := set $container "image" (include "finops.image" .) }}
 {{- $_ := set (first $pod.volumes).secret "secretName" $secret }}
 {{- with $api.replicaCount }}{{ $_ := set $deployment "replicas" . }}{{ end }}
@@ -30,6 +33,7 @@
 {{- end }}
 
 {{- if .Values.networkPolicy.enabled }}
+  {{- include "finops.admit" (list $objects.NetworkPolicy $ports) }}
   {{- $policy := $objects.NetworkPolicy.spec }}
   {{- $_ := set $policy "egress" (concat $policy.egress (.Values.networkPolicy.extraEgress | default list)) }}
 {{- else }}

@@ -14,6 +14,11 @@
 {{- if and $prometheus.tokenSecret $prometheus.useServiceAccountToken }}
   {{- fail "set only one of prometheus.tokenSecret and prometheus.useServiceAccountToken" }}
 {{- end }}
+{{- $webhookPort := include "finops.webhookPorts" . | fromJsonArray | first | int }}
+{{- if has $webhookPort (list 8081 8443) }}
+  {{- fail (printf "webhookPort %d is taken: the probes use 8081 and the metrics 8443" $webhookPort) }}
+{{- end }}
+{{- $maxAccounts := dig "maxAccounts" 1000 (.Values.metrics | default dict) | int }}
 {{- $mounts := list }}
 {{- with $database.tlsSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/postgres") }}{{ end }}
 {{- with $opencost.caSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/opencost") }}{{ end }}
@@ -64,6 +69,10 @@ spec:
             - --health-probe-bind-address=:8081
             - --metrics-bind-address=:8443
             - --webhook-cert-path=/tmp/k8s-webhook-server/serving-certs
+            - --webhook-bind-address=:{{ $webhookPort }}
+            {{- if ne $maxAccounts 1000 }}{{/* Passing the default would export amounts despite --metrics-secure=false. */}}
+            - --metrics-max-accounts={{ $maxAccounts }}
+            {{- end }}
             {{- with .Values.extraArgs }}{{ toYaml . | nindent 12 }}{{ end }}
           env:
             - name: POSTGRES_CONNECTION_STRING
@@ -161,7 +170,7 @@ spec:
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - name: webhooks
-              containerPort: 9443
+              containerPort: {{ $webhookPort }}
             - name: metrics
               containerPort: 8443
             - name: probes

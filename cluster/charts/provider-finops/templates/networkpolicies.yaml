@@ -6,6 +6,7 @@
   {{- $extra = append $extra (dict "ports" (list (dict "port" (atoi $port) "protocol" "TCP"))) }}
 {{- end }}
 {{- range include "finops.load" (list . "install/controller/30-network.yaml") | fromJsonArray }}
+{{- if .spec.ingress }}{{ include "finops.admit" (list . (include "finops.webhookPorts" $ | fromJsonArray)) }}{{ end }}
 {{- $_ := set .spec "egress" (concat .spec.egress $extra) }}
 ---
 {{ toYaml . }}
