@@ -69,6 +69,7 @@ var validRows = map[string]record{
 		"hour": "2026-11-10T10:00:00Z", "counted_at": "2026-11-10T11:01:00Z", "cluster_id": "default",
 		"aggregation": "namespace,pod,container", "meter": "cpuHour", "measured": 2.5, "unclaimed": 1, "unrated": 0.5,
 	},
+	"pending_charge_sums": {"month": "2026-11-01T00:00:00Z", "cluster_id": "default"},
 	"allocation_days": {
 		"day": "2026-11-10", "row_count": 1, "cluster_id": "default", "aggregation": "namespace,pod,container",
 		"namespace": "team-a", "controller_kind": "deployment", "controller": "web", "cpu_core_seconds": 1,
@@ -238,6 +239,7 @@ var violations = map[string][]violation{
 	"name_matching_is_known":        {{"", "allocation_hours", record{"name_matching": 2}}},
 	"doubt_is_known":                {{"", "allocation_hours", record{"doubt": ""}}},
 	"mismeasured_rows_not_negative": {{"", "allocation_hours", record{"no_cpu_rows": -1}}, {"", "allocation_hours", record{"no_memory_rows": -1}}},
+	"month_starts_on_the_first":     {{"", "pending_charge_sums", record{"month": "2026-11-02T00:00:00Z"}}},
 	"gpu_rows_not_negative":         {{"", "allocation_hours", record{"idle_gpu_rows": -1}}, {"", "allocation_hours", record{"dropped_gpu_rows": -1}}},
 	"day_has_rows":                  {{"", "allocation_days", record{"row_count": 0}}},
 	"spec_is_object":                {{"", "offerings", record{"spec": "text"}}, {"", "subscriptions", record{"spec": []int{}}}},

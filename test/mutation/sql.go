@@ -60,10 +60,10 @@ func sqlMutants() []mutant {
 			run:  "TestUsage",
 		},
 		{
-			name: "the daily sum omits the first hour",
+			name: "the daily sum is that of the first day",
 			file: sqlDir + "/summaries.sql",
-			old:  "window_start >= @day_start AND window_start < @day_end",
-			new:  "window_start > @day_start AND window_start < @day_end",
+			old:  "daily_micros[@day::int]",
+			new:  "daily_micros[least(@day::int, 1)]",
 			pkg:  postgresDir,
 			run:  "TestSummaries",
 		},

@@ -34,12 +34,14 @@ func (r *entryReader) readAccrued(ctx context.Context, p bill.Period, visit entr
 	if err != nil {
 		return err
 	}
-	err = r.readParts(ctx, view.Period, byDay, visit, func(part bill.Period, visit entryVisitor) error {
-		return r.readCharges(ctx, part, func(e bill.Entry, provisional bill.Micros) error {
-			if fee := fees[e.Version.UID]; fee != nil && e.Meter == string(meter.Subscription) {
-				fee.Charged(e)
-			}
-			return visit(e, provisional)
+	err = r.readCharges(ctx, view.Period, func(read func(entryVisitor) error) error {
+		return r.addressed(ctx, visit, func(visit entryVisitor) error {
+			return read(func(e bill.Entry, provisional bill.Micros) error {
+				if fee := fees[e.Version.UID]; fee != nil && e.Meter == string(meter.Subscription) {
+					fee.Charged(e)
+				}
+				return visit(e, provisional)
+			})
 		})
 	})
 	if err != nil {
@@ -66,7 +68,15 @@ func (r *entryReader) readFees(ctx context.Context, p bill.Period) (map[string]*
 		Currency             string
 	}
 	fees := map[string]*accrual.Fee{}
-	q := r.snapshot.Query("the fees of the Subscriptions", sqlFile("accrual_terms"), pgx.NamedArgs{"uids": r.uids, "from": p.From, "to": p.To})
+	months, err := r.snapshot.summedMonths(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	starts := make([]time.Time, len(months))
+	for i, month := range months {
+		starts[i] = month.From
+	}
+	q := r.snapshot.Query("the fees of the Subscriptions", sqlFile("accrual_terms"), pgx.NamedArgs{"uids": r.uids, "from": p.From, "to": p.To, "months": starts})
 	return fees, postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
 		// The charge run cannot charge an invalid fee either, and reports it.
 		if terms, err := objects.FeeTerms(s.Fee); err == nil {

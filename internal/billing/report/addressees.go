@@ -36,7 +36,7 @@ func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more
 	if err != nil {
 		return err
 	}
-	charged, err := r.snapshot.chargedMonths(ctx, r.query.Period)
+	charged, err := r.snapshot.summedMonths(ctx, r.query.Period)
 	if err != nil {
 		return err
 	}

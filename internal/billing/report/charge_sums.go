@@ -19,7 +19,7 @@ import (
 )
 
 // A ChargeSum adds up charge rows of one month that agree in the first five fields and, if it was
-// requested, in the unit price.
+// requested, in the unit price. Several sums can agree in those.
 type ChargeSum struct {
 	UID       string
 	VersionID int64
@@ -58,6 +58,8 @@ type ChargeReader struct {
 
 	// Priced requests one sum per unit price, and all quantities.
 	Priced bool
+
+	checked bool
 }
 
 func (r ChargeReader) args(args pgx.NamedArgs) pgx.NamedArgs {
@@ -70,7 +72,18 @@ func (r ChargeReader) args(args pgx.NamedArgs) pgx.NamedArgs {
 
 // Month returns a month's final and provisional charges. Nil uids select all Subscriptions.
 func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
-	sums, err := postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sqlFile("sum_month"),
+	sql := sqlFile("stored_month")
+	if r.checked {
+		covered, err := postgres.One[bool](ctx, r.Snapshot.Tx, r.Snapshot.Query("the number of charges", sqlFile("sums_cover_rows"),
+			pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids}))
+		if err != nil {
+			return nil, err
+		}
+		if !covered {
+			sql = sqlFile("sum_month")
+		}
+	}
+	sums, err := postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sql,
 		r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})))
 	if err != nil {
 		return nil, err
@@ -85,6 +98,13 @@ func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []strin
 	}
 	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), mixedCurrencies)
 	return append(slices.DeleteFunc(sums, mixed), split...), err
+}
+
+// Checked returns a reader for a result that is permanent. Its Month reads the rows if their
+// number differs from that of the stored sums, as after a write that bypassed the triggers.
+func (r ChargeReader) Checked() ChargeReader {
+	r.checked = true
+	return r
 }
 
 // Hours returns the charges in one range of hours per Subscription. Per row it is much

@@ -161,9 +161,9 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 	switch {
 	case q.Charges != nil:
 	case q.Through != nil:
-		q.Charges, err = c.Charges(s).Through(ctx, q.Period, q.UIDs, q.Through)
+		q.Charges, err = c.Charges(s).Checked().Through(ctx, q.Period, q.UIDs, q.Through)
 	default:
-		q.Charges, err = c.Charges(s).Month(ctx, q.Period, q.UIDs)
+		q.Charges, err = c.Charges(s).Checked().Month(ctx, q.Period, q.UIDs)
 	}
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -62,8 +61,8 @@ func (q Query) CheckForecast(now time.Time) error {
 
 // Entries calls visit with sums of the selected entries, in no order. provisional is
 // the part of the amount that may still change. visit must not use the Snapshot.
-// Entries returns the errors of Resolve and RequireRetained. By month, it leaves out the
-// months that retention has dropped instead; see [Snapshot.Months].
+// Entries returns the errors of Resolve, and that of RequireRetained unless the stored sums
+// stand for the dropped charges. By month, it leaves out such months instead; see [Snapshot.Months].
 func (s *Snapshot) Entries(ctx context.Context, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
 	r, err := s.selectEntries(ctx, q)
 	if err != nil {
@@ -104,7 +103,7 @@ func (s *Snapshot) selectEntries(ctx context.Context, q Query) (*entryReader, er
 	}
 	months, err := s.Months(ctx, q)
 	if err == nil && months == nil {
-		err = s.RequireRetained(ctx, q.Period)
+		err = s.requireSummed(ctx, q, q.Period)
 	}
 	if err != nil {
 		return nil, err
@@ -143,10 +142,7 @@ func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
 	if err := r.readMonthly(ctx, visit); err != nil {
 		return err
 	}
-	if byDay := slices.Contains(r.query.By, bill.ByDay); byDay || r.months != nil || r.origins != nil || r.needsAddressees() {
-		return r.readParts(ctx, r.period, byDay, visit, func(part bill.Period, visit entryVisitor) error { return r.readCharges(ctx, part, visit) })
-	}
-	return r.readCharges(ctx, r.period, visit)
+	return r.readCharges(ctx, r.period, func(read func(entryVisitor) error) error { return r.addressed(ctx, visit, read) })
 }
 
 // readMonthly visits the amounts of whole months: the adjustments and the estimates.
@@ -169,34 +165,8 @@ func (r *entryReader) readMonthly(ctx context.Context, visit entryVisitor) error
 	})
 }
 
-// readParts runs one aggregation per month with charges, because accounts change by month, or
-// per day, because a single one would exceed work_mem.
-func (r *entryReader) readParts(ctx context.Context, p bill.Period, byDay bool, visit entryVisitor, read func(bill.Period, entryVisitor) error) error {
-	const day = 24 * time.Hour
-	for rest := p; ; {
-		next, err := postgres.One[time.Time](ctx, r.snapshot.Tx, postgres.NewQuery("find the next day with charges",
-			"SELECT min(window_start) FROM subscription_charges WHERE cluster_id = $1 AND window_start >= $2 AND window_start < $3",
-			r.snapshot.ClusterID, rest.From, rest.To))
-		if err != nil || next.IsZero() {
-			return err
-		}
-		if rest.From = bill.MonthOf(next).To; byDay || r.origins != nil {
-			rest.From = next.Truncate(day).Add(day)
-		}
-		if rest.From.After(rest.To) {
-			rest.From = rest.To
-		}
-		err = r.addressed(ctx, visit, func(visit entryVisitor) error {
-			return read(bill.Period{From: next, To: rest.From}, visit)
-		})
-		if err != nil {
-			return err
-		}
-	}
-}
-
-// readCharges visits the charges of a period, which must be at most a day if the keys need origins.
-func (r *entryReader) readCharges(ctx context.Context, p bill.Period, visit entryVisitor) error {
+// readRows visits the charge rows of at most a day.
+func (r *entryReader) readRows(ctx context.Context, p bill.Period, visit entryVisitor) error {
 	if r.origins != nil {
 		return r.origins.readCharges(ctx, p, visit)
 	}
@@ -230,12 +200,17 @@ func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids 
 	}
 	q := postgres.NewQuery("add up the entries of "+p.String(), sql, pgx.NamedArgs{
 		"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids, "with_accounts": r.withAccounts,
-		"final_only": r.query.FinalOnly, "by_meter": r.query.Accrued || r.origins != nil || bill.BySource(r.query.By),
+		"final_only": r.query.FinalOnly, "by_meter": r.bySource(),
 	})
 	return postgres.Each(ctx, r.snapshot.Tx, q, func(e *row) error {
 		if e.Version = r.versions[e.VersionID]; e.Version == nil && e.VersionID != 0 {
-			return fmt.Errorf("version %d is missing from table subscriptions; run \"provider-finops verify\"", e.VersionID)
+			return missingVersion(e.VersionID)
 		}
 		return visit(e.Entry, e.Provisional)
 	})
+}
+
+// bySource reports whether entries need their meter and class.
+func (r *entryReader) bySource() bool {
+	return r.query.Accrued || r.origins != nil || bill.BySource(r.query.By)
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -14,6 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -98,15 +101,68 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 
 // readSamples sets the usage of each Subscription that has enough final hours.
 func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
+	samples, sampled := map[string]*sample{}, map[time.Time][]string{} // The uids by month.
+	for i := range all {
+		p, sufficient := all[i].Sample()
+		if !sufficient {
+			continue
+		}
+		all[i].Usage = map[forecast.Source]bill.Micros{}
+		uid := all[i].Version.UID
+		samples[uid] = &sample{hours: p, days: wholeDays(p), usage: all[i].Usage}
+		for _, month := range monthStarts(wholeDays(p)) {
+			sampled[month] = append(sampled[month], uid)
+		}
+	}
+	for month, uids := range sampled {
+		err := r.snapshot.eachSum(ctx, month, uids, true, false, func(s *storedSum) error {
+			if v := r.versions[s.VersionID]; v != nil && samples[v.UID] != nil && s.Meter != string(meter.Subscription) {
+				return samples[v.UID].addDays(s)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return r.readSampleEdges(ctx, samples)
+}
+
+// A sample adds up the usage charges of one Subscription's recent hours.
+type sample struct {
+	hours bill.Period
+	days  bill.Period // The part that is read from the stored sums.
+	usage map[forecast.Source]bill.Micros
+}
+
+func (s *sample) add(source forecast.Source, amount money.Micros) error {
+	sum, err := money.Sum(money.Micros(s.usage[source]), amount)
+	s.usage[source] = bill.Micros(sum)
+	return err
+}
+
+func (s *sample) addDays(sum *storedSum) error {
+	if sum.needsRows() {
+		s.days = bill.Period{From: s.hours.To, To: s.hours.To}
+		clear(s.usage)
+	}
+	return sum.eachDay(s.days, func(_ int, amount money.Micros) error {
+		return s.add(forecast.Source{Meter: sum.Meter, Currency: sum.Currency}, amount)
+	})
+}
+
+// readSampleEdges adds the hours that are not in a sample's days.
+func (r *entryReader) readSampleEdges(ctx context.Context, samples map[string]*sample) error {
 	var (
-		sampled  []*chargeable
 		uids     []string
 		from, to []time.Time
 	)
-	for i := range all {
-		if sample, sufficient := all[i].Sample(); sufficient {
-			all[i].Usage = map[forecast.Source]bill.Micros{}
-			sampled, uids, from, to = append(sampled, &all[i]), append(uids, all[i].Version.UID), append(from, sample.From), append(to, sample.To)
+	for _, uid := range slices.Sorted(maps.Keys(samples)) { // In the order of the index.
+		s := samples[uid]
+		for _, edge := range []bill.Period{{From: s.hours.From, To: s.days.From}, {From: s.days.To, To: s.hours.To}} {
+			if edge.From.Before(edge.To) {
+				uids, from, to = append(uids, uid), append(from, edge.From), append(to, edge.To)
+			}
 		}
 	}
 	type row struct {
@@ -116,10 +172,5 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		Amount money.Micros
 	}
 	q := postgres.NewQuery("add up the recent usage", sqlFile("sample_sums"), pgx.NamedArgs{"cluster_id": r.snapshot.ClusterID, "uids": uids, "from": from, "to": to})
-	return postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
-		usage := sampled[s.Index].Usage
-		sum, err := money.Sum(money.Micros(usage[s.Source]), s.Amount)
-		usage[s.Source] = bill.Micros(sum)
-		return err
-	})
+	return postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error { return samples[uids[s.Index]].add(s.Source, s.Amount) })
 }

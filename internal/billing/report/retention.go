@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -57,11 +58,98 @@ func (s *Snapshot) RequireSeries(ctx context.Context, p bill.Period, meters []me
 	return bill.Refuse(blockers...)
 }
 
-func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {
-	gaps, err := postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
+// requireSummed is RequireRetained for the part p of a bill, where the stored sums can stand for
+// dropped charges.
+func (s *Snapshot) requireSummed(ctx context.Context, q Query, p bill.Period) error {
+	gaps, err := s.gaps(ctx, p, "subscription_charges")
 	if err != nil {
 		return err
 	}
+	var lost []bill.Period
+	for _, gap := range gaps {
+		rest, err := s.unsummed(ctx, q, gap)
+		if err != nil {
+			return err
+		}
+		for _, p := range rest { // It may precede the first charge.
+			dropped, err := s.gaps(ctx, p, "subscription_charges")
+			if err != nil {
+				return err
+			}
+			lost = append(lost, dropped...)
+		}
+	}
+	return refuseDropped(lost, "charges")
+}
+
+// unsummed returns the parts of a dropped period that a bill cannot read from the sums.
+func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest []bill.Period, err error) {
+	if bill.ByOrigin(q.By) {
+		return []bill.Period{gap}, nil
+	}
+	months, err := s.summedMonths(ctx, gap)
+	if err != nil {
+		return nil, err
+	}
+	uids, err := s.UIDs(ctx, q.Subscription)
+	if err != nil {
+		return nil, err
+	}
+	needsRows, err := s.estimatesNeedRows(ctx, q, uids)
+	if err != nil {
+		return nil, err
+	}
+	for _, month := range months {
+		days := wholeDays(overlap(gap, month))
+		if !days.From.Before(days.To) || needsRows(month) {
+			continue
+		}
+		summed, err := postgres.One[bool](ctx, s.Tx, s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{
+			"month": month.From, "uids": uids, "hours": int(days.To.Sub(month.From).Hours()),
+		}))
+		if err != nil {
+			return nil, err
+		}
+		if summed {
+			rest, gap.From = append(rest, bill.Period{From: gap.From, To: days.From}), days.To
+		}
+	}
+	return slices.DeleteFunc(append(rest, gap), func(p bill.Period) bool { return !p.From.Before(p.To) }), nil
+}
+
+// estimatesNeedRows returns whether a month is open and may have idle shares or contract lines.
+func (s *Snapshot) estimatesNeedRows(ctx context.Context, q Query, uids []string) (func(month bill.Period) bool, error) {
+	all, err := s.closes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	contracts, err := s.NewContracts(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	versions, err := s.Versions(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	settler, err := s.NewSettler(ctx, uids, versions)
+	estimates := !q.FinalOnly && !q.ChargesOnly && (settler != nil || contracts != nil)
+	return func(month bill.Period) bool { return estimates && !month.From.Before(all.firstOpen()) }, err
+}
+
+// gaps returns the parts of p that retention has dropped from a table.
+func (s *Snapshot) gaps(ctx context.Context, p bill.Period, table string) ([]bill.Period, error) {
+	return postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
+}
+
+func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {
+	gaps, err := s.gaps(ctx, p, table)
+	if err != nil {
+		return err
+	}
+	return refuseDropped(gaps, content)
+}
+
+func refuseDropped(gaps []bill.Period, content string) error {
 	blockers := make([]bill.Blocker, len(gaps))
 	for i, gap := range gaps {
 		blockers[i] = droppedBlocker(gap.String(), content)

@@ -18,7 +18,7 @@ type Coverage string
 const (
 	Charged   Coverage = "charged"
 	NoCharges Coverage = "noCharges"
-	Dropped   Coverage = "dropped" // Retention has dropped charges, so all amounts of the month are left out.
+	Dropped   Coverage = "dropped" // Retention has dropped charges that have no usable sums, so all amounts of the month are left out.
 )
 
 // A Month describes one month of a bill by month.
@@ -65,12 +65,12 @@ func (s *Snapshot) Months(ctx context.Context, q Query) (Months, error) {
 	if err != nil {
 		return nil, err
 	}
-	anyDropped, err := s.dropped(ctx, q.Period)
+	anyDropped, err := s.dropped(ctx, q, q.Period)
 	var months Months
 	for _, p := range q.Period.Split(false) {
 		m, dropped := Month{Month: bill.MonthOf(p.From).String(), Closed: p.From.Before(all.firstOpen()), Coverage: NoCharges}, false
 		if err == nil && anyDropped {
-			dropped, err = s.dropped(ctx, p)
+			dropped, err = s.dropped(ctx, q, p)
 		}
 		if dropped {
 			m.Coverage = Dropped
@@ -80,8 +80,8 @@ func (s *Snapshot) Months(ctx context.Context, q Query) (Months, error) {
 	return months, err
 }
 
-func (s *Snapshot) dropped(ctx context.Context, p bill.Period) (bool, error) {
-	err := s.RequireRetained(ctx, p)
+func (s *Snapshot) dropped(ctx context.Context, q Query, p bill.Period) (bool, error) {
+	err := s.requireSummed(ctx, q, p)
 	if _, refused := errors.AsType[*bill.RefusalError](err); refused {
 		return true, nil
 	}

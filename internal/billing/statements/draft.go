@@ -39,7 +39,7 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 	slices.SortFunc(earlier, time.Time.Compare)
 	earlier = slices.CompactFunc(earlier, time.Time.Equal)
 	reader := report.ChargeReader{Snapshot: snap, Priced: true}
-	charges, err := reader.Month(ctx, q.Month, nil)
+	charges, err := reader.Checked().Month(ctx, q.Month, nil)
 	if err != nil {
 		return nil, err
 	}

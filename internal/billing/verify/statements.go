@@ -5,26 +5,22 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
 // checkStatements compares the issued invoices (statements) with the stored charges. It
-// prints up to 100 differences and returns how many there are. It prints nothing for a
+// prints up to maxShown differences and returns how many there are. It prints nothing for a
 // cluster without invoices.
-func checkStatements(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
-	pool, err := postgres.NewPool(ctx, s.Database)
-	if err != nil {
-		return 0, err
-	}
-	defer pool.Close()
+func checkStatements(ctx context.Context, pool *pgxpool.Pool, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
 	v, err := statements.Verify(ctx, &report.Store{Pool: pool, ClusterID: s.ClusterID, Aggregation: s.Aggregation}, q)
 	if err != nil {
 		return 0, err
 	}
-	for _, difference := range v.Differences[:min(len(v.Differences), 100)] {
+	for _, difference := range v.Differences[:min(len(v.Differences), maxShown)] {
 		fmt.Fprintln(out, difference)
 	}
 	switch {

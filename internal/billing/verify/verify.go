@@ -1,5 +1,5 @@
-// Package verify runs the checks of the verify commands: final charges, statements and
-// completeness.
+// Package verify runs the checks of the verify commands: final charges, their sums,
+// statements and completeness.
 package verify
 
 import (
@@ -9,7 +9,11 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
+
+// maxShown limits the printed differences. All are counted.
+const maxShown = 100
 
 // A Request selects what to verify.
 type Request struct {
@@ -26,11 +30,11 @@ func Run(ctx context.Context, s audit.Settings, q Request, out io.Writer) (bool,
 	if err != nil {
 		return false, err
 	}
-	inStatements, err := checkStatements(ctx, s, q.Request, out)
+	derived, err := checkDerived(ctx, s, q.Request, out)
 	if err != nil {
 		return false, err
 	}
-	result.Differences += inStatements
+	result.Differences += derived
 	if q.To.IsZero() {
 		q.Now = time.Time{} // The check ends at the last run, so that a backup also passes.
 	}
@@ -51,4 +55,19 @@ func Run(ctx context.Context, s audit.Settings, q Request, out io.Writer) (bool,
 	_, err = fmt.Fprintf(out, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
 		result.Rows, result.Subscriptions, result.Amount, result.Differences)
 	return result.Differences == 0 && (!q.Strict || len(findings) == 0), err
+}
+
+// checkDerived returns the number of differences in what is derived from the charges.
+func checkDerived(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
+	pool, err := postgres.NewPool(ctx, s.Database)
+	if err != nil {
+		return 0, err
+	}
+	defer pool.Close()
+	inSums, err := checkSums(ctx, pool, s.ClusterID, q, out)
+	if err != nil {
+		return 0, err
+	}
+	inStatements, err := checkStatements(ctx, pool, s, q, out)
+	return inSums + inStatements, err
 }

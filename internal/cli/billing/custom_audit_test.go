@@ -92,7 +92,7 @@ func auditOutput(t *testing.T, db *billingtest.DB, code int, command string, mor
 
 // replaceCharges changes final charges as the owner of the tables could.
 func replaceCharges(db *billingtest.DB, sql string) {
-	db.Exec("ALTER TABLE subscription_charges DISABLE TRIGGER USER; ALTER TABLE subscription_charges_2027_01 DISABLE TRIGGER USER; " + sql)
+	db.Exec("ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history; " + sql)
 }
 
 func TestVerifyCustomMeters(t *testing.T) {

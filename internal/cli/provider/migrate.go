@@ -10,7 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
-const migrateUsage = `provider-finops migrate [--timeout DURATION]
+const migrateUsage = `provider-finops migrate [--timeout DURATION] [--fill-sums]
 
 Upgrades the database schema to the version of this binary and exits. It needs
 no cluster and is safe to repeat or interrupt. Exit code 0: the schema is up to
@@ -24,6 +24,7 @@ Reads POSTGRES_CONNECTION_STRING, FINOPS_DB_SCHEMA, CLUSTER_ID and FINOPS_MIGRAT
 func migrateSchema(ctx context.Context, args []string, getenv func(string) string, stdout, stderr io.Writer) int {
 	set := commandFlags("migrate", migrateUsage)
 	timeout := set.Duration("timeout", 0, "time limit, including the wait for a migration in another process; 0: none")
+	fill := set.Bool("fill-sums", false, "also add up the months in pending_charge_sums, which the controller otherwise does at startup")
 	if code, done := parseCommand(set, args, 0, 0, stdout, stderr); done {
 		return code
 	}
@@ -64,5 +65,13 @@ func migrateSchema(ctx context.Context, args []string, getenv func(string) strin
 		return exitFailure(stderr, err)
 	}
 	fmt.Fprintln(stdout, result)
+	if !*fill {
+		return 0
+	}
+	months, err := postgres.FillSums(ctx, pool)
+	if err != nil {
+		return exitFailure(stderr, errors.Join(fmt.Errorf("%w; repeat the command to continue", err), context.Cause(ctx)))
+	}
+	fmt.Fprintln(stdout, "months whose charges were added up:", months)
 	return 0
 }

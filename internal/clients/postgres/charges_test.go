@@ -242,14 +242,8 @@ func TestSummaries(t *testing.T) {
 		charge(secondUID, chargeHour.Add(time.Hour), large, "CHF"),
 	}, nil)
 
-	day := chargeHour.Truncate(24 * time.Hour)
 	var got []string
-	for s, err := range postgres.Summaries(t.Context(), db.Pool, postgres.SummaryQuery{
-		ClusterID: billingCluster,
-		Hour:      postgres.Hours{First: chargeHour, End: chargeHour.Add(time.Hour)},
-		Day:       postgres.Hours{First: day, End: day.AddDate(0, 0, 1)},
-		Month:     postgres.Hours{First: monthStart, End: monthEnd},
-	}) {
+	for s, err := range postgres.Summaries(t.Context(), db.Pool, postgres.SummaryQuery{ClusterID: billingCluster, Hour: chargeHour}) {
 		if err != nil {
 			t.Fatal(err)
 		}

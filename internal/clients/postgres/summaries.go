@@ -4,20 +4,23 @@ import (
 	"context"
 	"iter"
 	"math/big"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
-// A SummaryQuery selects the charges to sum. Hour and Day must be within Month.
+// A SummaryQuery selects the charges to sum.
 type SummaryQuery struct {
 	ClusterID string
 
 	// SubscriptionUID selects one Subscription; empty selects all.
 	SubscriptionUID string
 
-	Hour, Day, Month Hours
+	// Hour is the start of the hour. Its UTC day and month are summed too.
+	Hour time.Time
 }
 
 // A Summary holds the charge totals of one Subscription and source. They are in
@@ -38,8 +41,6 @@ type Summary struct {
 func Summaries(ctx context.Context, db DB, q SummaryQuery) iter.Seq2[Summary, error] {
 	return Stream[Summary](ctx, db, NewQuery("sum the charges", sqlFile("summaries"), pgx.StrictNamedArgs{
 		"cluster_id": q.ClusterID, "uid": q.SubscriptionUID,
-		"hour_start": q.Hour.First, "hour_end": q.Hour.End,
-		"day_start": q.Day.First, "day_end": q.Day.End,
-		"month_start": q.Month.First, "month_end": q.Month.End,
+		"hour": q.Hour, "day": q.Hour.UTC().Day(), "month": bill.MonthOf(q.Hour).From,
 	}))
 }

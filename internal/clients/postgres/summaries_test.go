@@ -17,14 +17,7 @@ import (
 // summaries formats the result of postgres.Summaries like referenceSums.
 func summaries(t *testing.T, pool *pgxpool.Pool, cluster, uid string, hour time.Time) []string {
 	t.Helper()
-	day := hour.Truncate(24 * time.Hour)
-	month := time.Date(hour.Year(), hour.Month(), 1, 0, 0, 0, 0, time.UTC)
-	q := postgres.SummaryQuery{
-		ClusterID: cluster, SubscriptionUID: uid,
-		Hour:  postgres.Hours{First: hour, End: hour.Add(time.Hour)},
-		Day:   postgres.Hours{First: day, End: day.Add(24 * time.Hour)},
-		Month: postgres.Hours{First: month, End: month.AddDate(0, 1, 0)},
-	}
+	q := postgres.SummaryQuery{ClusterID: cluster, SubscriptionUID: uid, Hour: hour}
 	lines := []string{}
 	for s, err := range postgres.Summaries(t.Context(), pool, q) {
 		if err != nil {
@@ -109,7 +102,8 @@ const (
 )
 
 // TestSummariesMatchRows applies random inserts, updates and deletes and checks the
-// totals after each. It covers month boundaries and totals beyond int64.
+// totals after each. It covers month boundaries, totals beyond int64, and sums that are
+// pending or partly filled.
 func TestSummariesMatchRows(t *testing.T) {
 	pool := chargeDatabase(t)
 	random := rand.New(rand.NewPCG(9, 5)) // Fixed seed.
@@ -142,6 +136,18 @@ func TestSummariesMatchRows(t *testing.T) {
 		{name: "clear the currency", do: modify("UPDATE subscription_charges SET currency = NULL")},
 		{name: "delete", do: modify("DELETE FROM subscription_charges")},
 		{name: "finalize", do: modify("UPDATE subscription_charges SET finalized = true")},
+		{name: "forget the sums of a month", do: func(cluster string, at time.Time) int64 {
+			mustExec(t, pool, "DELETE FROM stored_charge_sums WHERE cluster_id = $1 AND month = date_trunc('month', $2, 'UTC')", cluster, at)
+			return mustExec(t, pool, `INSERT INTO pending_charge_sums (cluster_id, month) VALUES ($1, date_trunc('month', $2, 'UTC'))
+				ON CONFLICT (cluster_id, month) DO UPDATE SET next_uid = DEFAULT`, cluster, at)
+		}},
+		{name: "fill the sums of one Subscription", do: func(string, time.Time) int64 {
+			completed, err := postgres.FillSumsOnce(t.Context(), pool, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return map[bool]int64{true: 1}[completed]
+		}},
 	}
 	for n := range 120 {
 		step, cluster := &steps[random.IntN(len(steps))], []string{"east", "west"}[random.IntN(2)]
@@ -158,4 +164,6 @@ func TestSummariesMatchRows(t *testing.T) {
 			t.Errorf("step never affected a row: %s", step.name)
 		}
 	}
+	fillSums(t, pool)
+	checkStoredSums(t, pool)
 }

@@ -92,7 +92,17 @@ func (f *fixture) load(ctx context.Context) error {
 		return err
 	}
 	settings := fmt.Sprintf("SET LOCAL bench.subscriptions = %d; SET LOCAL statement_timeout = 0;", f.size)
-	for _, sql := range []string{settings + objectsSQL + repeatSQL + monthSQL, "VACUUM ANALYZE", "CHECKPOINT"} {
+	for _, sql := range []string{settings + objectsSQL + repeatSQL + monthSQL, "VACUUM ANALYZE"} {
+		if _, err := f.pool.Exec(ctx, sql); err != nil {
+			return err
+		}
+	}
+	start := time.Now()
+	if _, err := postgres.FillSums(ctx, f.pool); err != nil {
+		return err
+	}
+	f.Env.Logf("filled the sums of the month in %s", time.Since(start).Round(time.Second))
+	for _, sql := range []string{"VACUUM ANALYZE stored_charge_sums, pending_charge_sums", "CHECKPOINT"} {
 		if _, err := f.pool.Exec(ctx, sql); err != nil {
 			return err
 		}

@@ -16,8 +16,8 @@ import (
 // loadLastMonth computes status.lastMonth for subs. On error they keep the published
 // value.
 //
-// Summing a month is expensive, so a published total is reused unless it can have
-// changed. It can if it is provisional, if it includes charges without a currency (which
+// A published total is reused unless it can have changed, because retention can drop the
+// rows that it needs. It can if it is provisional, if it includes charges without a currency (which
 // get one when the month's statements are issued), or if the Subscription has
 // adjustments such as credits.
 func (p publisher) loadLastMonth(ctx context.Context, subs []*subscriptionState) error {

@@ -59,11 +59,7 @@ func (p publisher) loadSums(ctx context.Context, subs []*subscriptionState) erro
 	for _, s := range subs {
 		byUID[s.uid] = s
 	}
-	span := func(g charge.Granularity) postgres.Hours {
-		start, end := g.Span(p.pinned.Hour)
-		return postgres.Hours{First: start, End: end}
-	}
-	q := postgres.SummaryQuery{ClusterID: p.db.clusterID, Hour: span(charge.Hour), Day: span(charge.Day), Month: span(charge.Month)}
+	q := postgres.SummaryQuery{ClusterID: p.db.clusterID, Hour: p.pinned.Hour}
 
 	if p.scope.kind != scopeAll {
 		if p.scope.kind == scopeMissing || len(subs) == 0 {

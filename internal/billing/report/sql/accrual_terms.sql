@@ -10,6 +10,12 @@ SELECT v.ids, v.valid_from, s.activated_at, s.deactivated_at, s.deleted_at IS NO
                   WHERE cluster_id = @cluster_id AND subscription_uid = s.uid AND charge_source = 'subscription'
                     AND window_start >= @from AND window_start < @to
                   ORDER BY window_start DESC
+                  LIMIT 1),
+                (SELECT nullif(currency, '') COLLATE "default" -- Retention has dropped the rows.
+                   FROM stored_charge_sums
+                  WHERE cluster_id = @cluster_id AND subscription_uid = s.uid AND charge_source = 'subscription'
+                    AND month = ANY (@months::timestamptz[])
+                  ORDER BY month DESC, octet_length(rtrim(hours::text, '0')) DESC
                   LIMIT 1), latest.currency, 'XXX') AS currency
   FROM (SELECT max(id) AS newest, array_agg(id ORDER BY id) AS ids, array_agg(valid_from ORDER BY id) AS valid_from
           FROM subscriptions

@@ -1,15 +1,15 @@
 -- Sums the same charges and adjustments as Snapshot.Entries, in one query. Charges without a single currency (NULL or
--- XXX) are read a second time, to split them by the PriceBooks that priced them.
+-- XXX) are read from the rows, to split them by the PriceBooks that priced them.
 WITH adjusted AS (
     SELECT subscription_uid AS uid, currency, amount_micros AS amount
       FROM adjustments
      WHERE cluster_id = @cluster_id AND billing_period = @from AND account_uid IS NULL
 ), charged AS (
-    SELECT subscription_uid AS uid, nullif(currency, 'XXX') AS currency, sum(amount_micros) AS amount
-      FROM subscription_charges
-     WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to
+    SELECT subscription_uid AS uid, nullif(nullif(currency, ''), 'XXX') COLLATE "default" AS currency, sum(amount_micros) AS amount
+      FROM charge_sums
+     WHERE cluster_id = @cluster_id AND month = @from
        AND subscription_uid IN (SELECT unnest(@uids::text[])::uuid UNION ALL SELECT uid FROM adjusted)
-     GROUP BY 1, subscription_charges.currency
+     GROUP BY 1, charge_sums.currency
 ), entries AS (
     SELECT uid, currency::text, amount FROM adjusted
      UNION ALL

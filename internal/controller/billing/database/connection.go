@@ -83,8 +83,8 @@ func (c *Connection) Pool() (*pgxpool.Pool, error) {
 // Ready is closed when the pool can be used.
 func (c *Connection) Ready() <-chan struct{} { return c.ready }
 
-// Start migrates the schema, retrying until it succeeds, and then creates
-// partitions daily until ctx is done. Its only error is
+// Start migrates the schema, retrying until it succeeds, and then fills pending
+// sums and creates partitions daily until ctx is done. Its only error is
 // postgres.ErrWrongLocation: the controllers cannot change their cluster ID
 // without a restart.
 func (c *Connection) Start(ctx context.Context) error {
@@ -95,6 +95,9 @@ func (c *Connection) Start(ctx context.Context) error {
 		}
 		return nil // The context is done: a normal shutdown.
 	}
+	var filling sync.WaitGroup
+	defer filling.Wait()
+	filling.Go(func() { c.fillSums(ctx) })
 	wait.UntilWithContext(ctx, c.ensurePartitions, partitionInterval)
 	return nil
 }
@@ -162,4 +165,18 @@ func (c *Connection) ensurePartitions(ctx context.Context) {
 	if created > 0 {
 		c.log.Info("created monthly partitions", "count", created)
 	}
+}
+
+// fillSums retries until no sums are pending. Meanwhile, bills are right but slower.
+func (c *Connection) fillSums(ctx context.Context) {
+	_ = wait.PollUntilContextCancel(ctx, maxRetryInterval, true, func(ctx context.Context) (bool, error) {
+		months, err := postgres.FillSums(ctx, c.pool)
+		if months > 0 {
+			c.log.Info("added up the charges of earlier releases", "months", months)
+		}
+		if err != nil && ctx.Err() == nil {
+			c.log.Info("cannot fill the sums of charges, retrying", "error", err.Error())
+		}
+		return err == nil, nil
+	})
 }

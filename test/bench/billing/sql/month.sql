@@ -37,3 +37,6 @@ CALL repeat_daily('subscription_charges', $$
     SELECT 'bench', uid, id, 1, hour + $1, hour + ($1 + '1 hour'), '2026-02-01Z', '2026-02-01Z', true,
            source, book, 'EUR', price, quantity, amount
       FROM day_charges $$);
+
+-- The rows bypassed the triggers, so their sums are filled as after an upgrade.
+INSERT INTO pending_charge_sums (cluster_id, month) VALUES ('bench', '2026-01-01Z');

@@ -1,0 +1,240 @@
+package report
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+const dayLength = 24 * time.Hour
+
+// A storedSum is a row of the view charge_sums.
+type storedSum struct {
+	VersionID       int64
+	Month           time.Time
+	Meter, Currency string
+	Final           bool
+	Amount          money.Micros
+
+	// These are set only on request.
+	Hours pgtype.Bits
+	Daily []int64
+}
+
+// eachDay calls visit with the index and the amount of each day of p that has a charge. p
+// consists of whole days, and can exceed the month.
+func (s *storedSum) eachDay(p bill.Period, visit func(day int, amount money.Micros) error) error {
+	first, end := max(0, int(p.From.Sub(s.Month)/dayLength)), min(len(s.Daily), int(p.To.Sub(s.Month)/dayLength))
+	for day := first; day < end; day++ {
+		if [3]byte(s.Hours.Bytes[3*day:]) == [3]byte{} {
+			continue
+		}
+		if err := visit(day, money.Micros(s.Daily[day])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// needsRows reports whether the currencies of the amount follow from the charge rows.
+func (s *storedSum) needsRows() bool { return s.Currency == "" || s.Currency == bill.UnknownCurrency }
+
+// wholeDays returns the days that p covers. If there are none, it returns the empty period at p.To.
+func wholeDays(p bill.Period) bill.Period {
+	days := bill.Period{From: p.From.Add(dayLength - 1).Truncate(dayLength), To: p.To.Truncate(dayLength)}
+	if !days.From.Before(days.To) {
+		return bill.Period{From: p.To, To: p.To}
+	}
+	return days
+}
+
+func overlap(a, b bill.Period) bill.Period {
+	if b.From.After(a.From) {
+		a.From = b.From
+	}
+	if b.To.Before(a.To) {
+		a.To = b.To
+	}
+	return a
+}
+
+// eachSum visits the sums of a month. Nil uids select all Subscriptions.
+func (s *Snapshot) eachSum(ctx context.Context, month time.Time, uids []string, daily, finalOnly bool, visit func(*storedSum) error) error {
+	return postgres.Each(ctx, s.Tx, s.Query("the sums of the charges", sqlFile("stored_sums"), pgx.NamedArgs{
+		"month": month, "uids": uids, "daily": daily, "final_only": finalOnly,
+	}), visit)
+}
+
+// monthStarts returns the first instants of the months that overlap p.
+func monthStarts(p bill.Period) (starts []time.Time) {
+	for month := bill.MonthOf(p.From); month.From.Before(p.To); month = bill.MonthOf(month.To) {
+		starts = append(starts, month.From)
+	}
+	return starts
+}
+
+// summedMonths returns the months in which p may have charges, including dropped ones.
+func (s *Snapshot) summedMonths(ctx context.Context, p bill.Period) (months []bill.Period, err error) {
+	if month := bill.MonthOf(p.From); !p.To.After(month.To) {
+		return []bill.Period{month}, nil
+	}
+	for p.From.Before(p.To) {
+		month, err := postgres.NextSummedMonth(ctx, s.Tx, s.ClusterID, p)
+		if err != nil || month.From.IsZero() {
+			return months, err
+		}
+		months, p.From = append(months, month), month.To
+	}
+	return months, nil
+}
+
+// A partReader calls read, which visits the charges of one part of a month.
+type partReader = func(read func(entryVisitor) error) error
+
+// readCharges reads the charges of p in order and month by month, because accounts change by month. Whole
+// days come from the sums, and other hours from the rows.
+func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partReader) error {
+	months, err := r.snapshot.summedMonths(ctx, p)
+	if err != nil {
+		return err
+	}
+	for _, month := range months {
+		part := overlap(p, month)
+		days := wholeDays(part)
+		if r.origins != nil { // They follow from the rows.
+			days.From, days.To = part.To, part.To
+		}
+		err = r.readHours(ctx, bill.Period{From: part.From, To: days.From}, each)
+		if err == nil && days.From.Before(days.To) {
+			err = r.readDays(ctx, days, each)
+		}
+		if err == nil {
+			err = r.readHours(ctx, bill.Period{From: days.To, To: part.To}, each)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readHours reads the charge rows of p, day by day.
+func (r *entryReader) readHours(ctx context.Context, p bill.Period, each partReader) error {
+	for day := p.From.Truncate(dayLength); p.From.Before(p.To) && day.Before(p.To); day = day.Add(dayLength) {
+		err := each(func(visit entryVisitor) error {
+			return r.readRows(ctx, overlap(p, bill.Period{From: day, To: day.Add(dayLength)}), visit)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A bucket holds the entries of one day, or of all days if the bill is not by day.
+type bucket struct {
+	period          bill.Period
+	amounts         []bucketAmount  // By the position of the sumKey.
+	withoutCurrency map[string]bool // By uid.
+}
+
+type bucketAmount struct {
+	total, provisional money.Micros
+	charged            bool
+}
+
+// A sumKey holds what distinguishes the entries of a bucket.
+type sumKey struct {
+	version         *bill.Version
+	meter, currency string
+}
+
+func (b *bucket) add(position int, key sumKey, s *storedSum, amount money.Micros) (err error) {
+	if s.needsRows() {
+		if amount != 0 {
+			b.withoutCurrency[key.version.UID] = true
+		}
+		return nil
+	}
+	b.amounts = append(b.amounts, make([]bucketAmount, max(0, position+1-len(b.amounts)))...)
+	a := &b.amounts[position]
+	if a.charged = true; !s.Final {
+		a.provisional += amount // It overflows only if the total does.
+	}
+	a.total, err = money.Sum(a.total, amount)
+	return err
+}
+
+// readDays reads the sums of whole days of one month.
+func (r *entryReader) readDays(ctx context.Context, days bill.Period, each partReader) error {
+	keys, buckets, err := r.fillBuckets(ctx, days)
+	for i := 0; err == nil && i < len(buckets); i++ {
+		err = each(func(visit entryVisitor) error { return r.visitBucket(ctx, keys, buckets[i], visit) })
+	}
+	return err
+}
+
+func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys []sumKey, buckets []*bucket, err error) {
+	byDay, bySource := slices.Contains(r.query.By, bill.ByDay), r.bySource()
+	length := days.To.Sub(days.From)
+	if byDay {
+		length = dayLength
+	}
+	var ofDay [31]*bucket
+	for day := days.From; day.Before(days.To); day = day.Add(dayLength) {
+		if byDay || buckets == nil {
+			buckets = append(buckets, &bucket{period: bill.Period{From: day, To: day.Add(length)}, withoutCurrency: map[string]bool{}})
+		}
+		ofDay[day.UTC().Day()-1] = buckets[len(buckets)-1]
+	}
+
+	positions, daily := map[sumKey]int{}, byDay || !days.IsMonth()
+	err = r.snapshot.eachSum(ctx, bill.MonthOf(days.From).From, r.uids, daily, r.query.FinalOnly, func(s *storedSum) error {
+		key := sumKey{version: r.versions[s.VersionID], currency: s.Currency}
+		if key.version == nil {
+			return missingVersion(s.VersionID)
+		}
+		if bySource {
+			key.meter = s.Meter
+		}
+		position, known := positions[key]
+		if !known {
+			position, keys = len(keys), append(keys, key)
+			positions[key] = position
+		}
+		if !daily {
+			return buckets[0].add(position, key, s, s.Amount)
+		}
+		return s.eachDay(days, func(day int, amount money.Micros) error { return ofDay[day].add(position, key, s, amount) })
+	})
+	return keys, buckets, err
+}
+
+func (r *entryReader) visitBucket(ctx context.Context, keys []sumKey, b *bucket, visit entryVisitor) error {
+	for i, a := range b.amounts {
+		if !a.charged {
+			continue
+		}
+		e := bill.Entry{Version: keys[i].version, Meter: keys[i].meter, Time: b.period.From, Currency: keys[i].currency, Amount: bill.Micros(a.total)}
+		if err := visit(e, bill.Micros(a.provisional)); err != nil {
+			return err
+		}
+	}
+	if len(b.withoutCurrency) == 0 {
+		return nil
+	}
+	return r.read(ctx, sqlFile("part_sums"), b.period, slices.Collect(maps.Keys(b.withoutCurrency)), visit)
+}
+
+func missingVersion(id int64) error {
+	return fmt.Errorf("version %d is missing from table subscriptions; run \"provider-finops verify\"", id)
+}
