@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,10 +29,11 @@ func entries(t *testing.T, db *billingtest.DB, q report.Query) (map[string][2]bi
 }
 
 func addEntry(to map[string][2]bill.Micros, q report.Query, e bill.Entry, provisional bill.Micros) {
-	key := e.Version.Name + " " + e.Currency
+	values := []string{e.Version.Name, e.Currency}
 	for _, by := range q.By {
-		key += " " + e.Value(by)
+		values = append(values, e.Value(by))
 	}
+	key := strings.Join(values, " ")
 	to[key] = [2]bill.Micros{to[key][0] + e.Amount, to[key][1] + provisional}
 }
 

@@ -148,11 +148,11 @@ func TestDifferingSums(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 		differences, err := postgres.DifferingSums(t.Context(), tx, "east", "", summedMay)
-		var got string
+		var got []string
 		for _, d := range differences {
-			got += fmt.Sprintf("%s %s %s", d.Source, d.Stored, d.Charged)
+			got = append(got, fmt.Sprintf("%s %s %s", d.Source, d.Stored, d.Charged))
 		}
-		if diff := cmp.Diff(tc.want, got); diff != "" || err != nil {
+		if diff := cmp.Diff(tc.want, strings.Join(got, "; ")); diff != "" || err != nil {
 			t.Errorf("%s: DifferingSums(): %v, -want, +got:\n%s", name, err, diff)
 		}
 		_ = tx.Rollback(t.Context())
