@@ -1,7 +1,9 @@
 package version
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -14,7 +16,7 @@ const MaxRequirementLength = 256
 type Requirement struct {
 	text   string
 	exact  Version
-	ranges *semver.Constraints
+	ranges alternatives
 }
 
 // ParseRequirement parses a requirement. A version, with or without a leading
@@ -32,7 +34,7 @@ func ParseRequirement(text string) (Requirement, error) {
 		}
 		return Requirement{text: text, exact: exact}, nil
 	}
-	ranges, err := semver.NewConstraint(text)
+	ranges, err := parseRanges(text)
 	if err != nil {
 		// The library's error only repeats the text, unquoted.
 		return Requirement{}, fmt.Errorf("cannot parse %q: use a version or a range, such as 1.2.3, ^1.2.0 or >=1.2 <2", text)
@@ -50,7 +52,7 @@ func (r Requirement) Exact() (Version, bool) { return r.exact, r.exact.text != "
 // matches prereleases only if it contains one, as "^1.2.0-0" does.
 func (r Requirement) Matches(v Version) bool {
 	if r.ranges != nil {
-		return r.ranges.Check(&v.parsed)
+		return r.ranges.check(&v.parsed)
 	}
 	return r.text != "" && r.exact.Equal(v)
 }
@@ -59,5 +61,29 @@ func (r Requirement) Matches(v Version) bool {
 // but accepts the release that v precedes.
 func (r Requirement) ExcludesAsPrerelease(v Version) bool {
 	return r.ranges != nil && v.IsPrerelease() && !r.Matches(v) &&
-		r.ranges.Check(semver.New(v.parsed.Major(), v.parsed.Minor(), v.parsed.Patch(), "", ""))
+		r.ranges.check(semver.New(v.parsed.Major(), v.parsed.Minor(), v.parsed.Patch(), "", ""))
+}
+
+// alternatives match a version if any of them does.
+type alternatives []*semver.Constraints
+
+// parseRanges parses text with any number of "||". The library accepts only 32 groups at
+// once, and MaxRequirementLength allows more.
+func parseRanges(text string) (alternatives, error) {
+	whole, err := semver.NewConstraint(text)
+	if !errors.Is(err, semver.ErrTooManyConstraintGroups) {
+		return alternatives{whole}, err
+	}
+	groups := strings.Split(text, "||")
+	ranges := make(alternatives, len(groups))
+	for i, group := range groups {
+		if ranges[i], err = semver.NewConstraint(group); err != nil {
+			return nil, err
+		}
+	}
+	return ranges, nil
+}
+
+func (a alternatives) check(v *semver.Version) bool {
+	return slices.ContainsFunc(a, func(c *semver.Constraints) bool { return c.Check(v) })
 }

@@ -2,6 +2,7 @@ package version
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -103,6 +104,55 @@ func TestInvalidRequirements(t *testing.T) {
 	for _, text := range []string{"", " ", "=", "latest", "^1 ||", "18446744073709551616", "^18446744073709551616", longest + "*"} {
 		if r, err := ParseRequirement(text); err == nil || r.Matches(mustParse(t, "0")) {
 			t.Errorf("ParseRequirement(%q) = %v, %v, want an error and no match", text, r, err)
+		}
+	}
+}
+
+// The library accepts 32 groups.
+func TestManyAlternatives(t *testing.T) {
+	groups := make([]string, 40)
+	for i := range groups {
+		groups[i] = strconv.Itoa(i + 1)
+	}
+	text := strings.Join(groups, "||") + " || 50 - 52 || >=60-0 <61"
+	r, err := ParseRequirement(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for tag, want := range map[string]bool{
+		"1": true, "33.1": true, "40": true, "41": false, "51": true, "53": false, "60.1-rc.1": true, "40.1-rc.1": false,
+	} {
+		if got := r.Matches(mustParse(t, tag)); got != want {
+			t.Errorf("Matches(%s) = %t", tag, got)
+		}
+		if got, err := SemverCompare(text, tag); err != nil || got != want {
+			t.Errorf("SemverCompare(%s) = %t, %v", tag, got, err)
+		}
+	}
+	if !r.ExcludesAsPrerelease(mustParse(t, "40.1-rc.1")) {
+		t.Error("40.1-rc.1 is not excluded as a prerelease")
+	}
+	for _, invalid := range []string{text + " ||", text + " || latest"} {
+		if _, err := ParseRequirement(invalid); err == nil {
+			t.Errorf("ParseRequirement(%q) succeeded", invalid)
+		}
+	}
+}
+
+// The library accepts 256 bytes.
+func TestSemverOfALongVersion(t *testing.T) {
+	long := strings.Repeat("a-b.", 70) + "1"
+	for _, want := range []struct{ text, prerelease, metadata string }{
+		{"v1.2.3-" + long, long, ""}, {"1.2.3+" + long, "", long}, {"1.2.3-rc.1+" + long, "rc.1", long},
+	} {
+		v, err := Semver(want.text)
+		if err != nil || v.Minor() != 2 || v.Prerelease() != want.prerelease || v.Metadata() != want.metadata || v.Original() != want.text {
+			t.Errorf("Semver(%q) = %v, %v", want.text, v, err)
+		}
+	}
+	for _, text := range []string{long, "1-+" + long, "1-" + long + "+", "1-01." + long, "1+" + long + "+1"} {
+		if _, err := Semver(text); err == nil {
+			t.Errorf("Semver(%q) succeeded", text)
 		}
 	}
 }
