@@ -9,8 +9,8 @@ import (
 	"github.com/provider-finops/provider-finops/apis/solar/v1alpha1"
 )
 
-// Field indexes of the manager's cache. Except for IndexHost, a value is the
-// namespace/name of the referenced object.
+// Field indexes of the manager's cache. Except for IndexHost and IndexAwaitingLock, a value
+// is the namespace/name of the referenced object.
 const (
 	// IndexComponent finds the ComponentVersions of a Component.
 	IndexComponent = "catalog.component"
@@ -27,6 +27,8 @@ const (
 	IndexRegistry = "catalog.registry"
 	// IndexHost finds Registries by hostname or alias.
 	IndexHost = "catalog.host"
+	// IndexAwaitingLock finds the ComponentVersions that are [AwaitingLock] by namespace.
+	IndexAwaitingLock = "catalog.awaitingLock"
 )
 
 // AnyTarget is the value of [IndexTarget] for a RegistryBinding with a selector.
@@ -57,6 +59,12 @@ func Indexes() []Index {
 		{&v1alpha1.Target{}, IndexVersion, usedVersions},
 		newIndex(IndexVersion, func(t *v1alpha1.RenderTask) []string { return referenceValue(t, &t.Spec.ComponentVersionRef) }),
 		newIndex(IndexComponent, func(cv *v1alpha1.ComponentVersion) []string { return localValue(cv, cv.Spec.ComponentRef) }),
+		newIndex(IndexAwaitingLock, func(cv *v1alpha1.ComponentVersion) []string {
+			if !AwaitingLock(cv) {
+				return nil
+			}
+			return []string{cv.Namespace}
+		}),
 		newIndex(IndexTarget, func(b *v1alpha1.ReleaseBinding) []string { return referenceValue(b, &b.Spec.TargetRef) }),
 		newIndex(IndexTarget, func(t *v1alpha1.RenderTask) []string { return referenceValue(t, &t.Spec.TargetRef) }),
 		newIndex(IndexTarget, func(b *v1alpha1.RegistryBinding) []string {

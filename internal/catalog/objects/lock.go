@@ -49,3 +49,9 @@ func Committed(cv *v1alpha1.ComponentVersion) bool {
 	}
 	return Lock(cv).Committed(cv.Status.LockDigest)
 }
+
+// AwaitingLock reports whether cv was discovered and has not been resolved yet, with or
+// without success.
+func AwaitingLock(cv *v1alpha1.ComponentVersion) bool {
+	return Discovered(cv) && meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeClosureResolved) == nil
+}

@@ -94,13 +94,11 @@ func setUnresolved(cv *v1alpha1.ComponentVersion, v resolve.Verdict) {
 	setConditions(cv, resolve.Result{Direct: v, Closure: v})
 }
 
-// reportSettling explains the wait on a version that has no result yet. An earlier
-// result stays valid.
+// reportSettling explains the wait on a hand-written version that has no result yet. A
+// scan creates too many versions for a write to each. An earlier result stays valid.
 func (r *Reconciler) reportSettling(ctx context.Context, cv *v1alpha1.ComponentVersion) error {
-	// A status write per version would halve the speed of the scan that creates them.
-	beingDiscovered := objects.Discovered(cv) && r.opts.Scans.Running(cv.Namespace)
 	return r.updateStatus(ctx, cv, func() {
-		if !beingDiscovered && meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeClosureResolved) == nil {
+		if !objects.Discovered(cv) && meta.FindStatusCondition(cv.Status.Conditions, v1alpha1.TypeClosureResolved) == nil {
 			withdraw(cv)
 		} else if objects.SourceRemoved(cv) {
 			setReady(cv, settling)

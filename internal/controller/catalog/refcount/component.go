@@ -26,7 +26,7 @@ func (r *Reconciler) reconcileComponent(ctx context.Context, req reconcile.Reque
 	if err := r.client.Get(ctx, req.NamespacedName, c); err != nil {
 		return 0, err
 	}
-	if r.beingDiscovered(c, c.Status.Conditions) {
+	if r.beingDiscovered(c) {
 		return batchDelay, nil
 	}
 	tags, err := listTags(ctx, r.client, c, client.MatchingFields{objects.IndexComponent: req.String()})

@@ -32,6 +32,8 @@ type Reconciler struct {
 
 	mu     sync.Mutex
 	unused sets.Set[types.UID] // Deleting and without consumers at the last uncached count.
+
+	awaited sync.Map // By namespace, the client.ObjectKey of a version that was awaiting its lock.
 }
 
 // NewReconciler returns a reconciler that reads from c, which may be cached, and
@@ -50,7 +52,7 @@ func (r *Reconciler) reconcileVersion(ctx context.Context, req reconcile.Request
 	if err := r.client.Get(ctx, req.NamespacedName, cv); err != nil {
 		return 0, err
 	}
-	if len(cv.Finalizers) > 0 && r.beingDiscovered(cv, cv.Status.Conditions) {
+	if len(cv.Finalizers) > 0 && r.firstCountMustWait(ctx, cv) {
 		return batchDelay, nil
 	}
 	consumers, dependentsFirst, err := r.countCached(ctx, objects.Ref(cv))
@@ -115,13 +117,6 @@ func (r *Reconciler) report(ctx context.Context, cv *v1alpha1.ComponentVersion, 
 		r.recorder.Event(cv, xpevent.Warning(v1alpha1.ReasonDeletionBlocked, errors.New(deletion.Message)))
 	}
 	return nil
-}
-
-// beingDiscovered reports whether the scan that created obj is still running. The first
-// status write waits for it, because the counts are still changing.
-func (r *Reconciler) beingDiscovered(obj client.Object, conditions []metav1.Condition) bool {
-	return len(conditions) == 0 && obj.GetDeletionTimestamp() == nil && objects.Discovered(obj) &&
-		r.opts.Scans.Running(obj.GetNamespace()) && r.opts.Clock.Now().Sub(obj.GetCreationTimestamp().Time) < r.opts.SettleMax
 }
 
 // mayDelete reports whether obj is subject to automatic deletion.
