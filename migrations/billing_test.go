@@ -38,8 +38,11 @@ var billingRows = map[string]record{
 		"rerating_id": "r1", "subscription_uid": uid, "subscription_version_id": 1, "offering_version_id": 1, "hour": november,
 		"meter": "cpuHour", "quantity": 1, "billed": -1, "unbilled": 1,
 	},
-	"reratings":               {"id": "r1", "period": november, "created_at": december, "reason": "Typo", "namespaces": []string{}, "prices": record{}},
-	"idle_hours":              {"hour": november, "updated_at": december, "meter": "cpuHour", "amount_micros": 1, "currency": "EUR"},
+	"reratings":  {"id": "r1", "period": november, "created_at": december, "reason": "Typo", "namespaces": []string{}, "prices": record{}},
+	"idle_hours": {"hour": november, "updated_at": december, "meter": "cpuHour", "amount_micros": 1, "currency": "EUR"},
+	"allocation_costs": {
+		"hour": november, "whole": true, "aggregation": "namespace", "kind": "cpuHour", "currency": "EUR", "namespaces": []string{"a"}, "amounts_micros": []int{1},
+	},
 	"idle_pools":              {"period": november, "meter": "cpuHour", "currency": "EUR", "idle_micros": 1, "measured": 1, "billed": 1},
 	"subscription_namespaces": {"subscription_uid": uid, "namespace_uid": uid},
 	"controller_rules": {
@@ -71,6 +74,7 @@ var billingViolations = map[string][]violation{
 		{"", "billing_cutoffs", record{"first_hour": december}},
 	},
 	"amount_and_currency_go_together":   {{"", "idle_hours", record{"currency": nil}}},
+	"namespaces_have_amounts":           {{"", "allocation_costs", record{"amounts_micros": []int{}}}},
 	"meter_has_capacity":                {{"", "idle_hours", record{"meter": "pvGbHour"}}},
 	"rate_not_negative":                 {{"", "idle_hours", record{"rate_micros": -1}}},
 	"quantity_names_its_rerating":       {{"", "rerated_quantities", record{"rerating_id": "r2"}}},

@@ -44,7 +44,7 @@ subjects:
   - {kind: ServiceAccount, name: finops-operator-billing-api, namespace: finops-operator-system}
 ---
 # Bind it to tenants with a RoleBinding. A ClusterRoleBinding shows all tenants and the
-# platform's margins.
+# markups of Offerings.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -57,6 +57,16 @@ rules:
   - apiGroups: [finops.stakater.com]
     resources: [billingaccounts]
     verbs: [get]
+---
+# For platform operators, with a ClusterRoleBinding: revenue against cost, for all tenants.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-billing-margins-role
+rules:
+  - apiGroups: [billing.finops.stakater.com]
+    resources: [margins]
+    verbs: [get, list]
 ---
 # It only lets a request through kube-apiserver. The billing API then requires the
 # permission to get the BillingAccount of that name.

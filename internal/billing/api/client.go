@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -157,7 +158,7 @@ func getJSON[T any](ctx context.Context, c *Client, resource Resource, values ur
 func (c *Client) get(ctx context.Context, resource Resource, values url.Values, read func(io.Reader) error) error {
 	maps.DeleteFunc(values, func(_ string, v []string) bool { return v[0] == "" })
 	route := Route{Resource: resource, Account: c.Account}
-	if c.Account == "" {
+	if c.Account == "" && resource.Namespaced() {
 		route.Namespaces = c.namespaces
 	}
 	response, status := c.send(ctx, route.URL(values))
@@ -211,6 +212,8 @@ func statusOf(response *http.Response, ofAccount bool) *StatusError {
 		return Errorf(s.Code, "the billing API responded with %s; run kubectl finops doctor", response.Status)
 	case s.Code == http.StatusForbidden && ofAccount:
 		s.Message += "; ask for the permission to get this BillingAccount"
+	case s.Code == http.StatusForbidden && path.Base(response.Request.URL.Path) == string(Margins):
+		s.Message += "; platform operators need a ClusterRoleBinding to finops-operator-billing-margins-role"
 	case s.Code == http.StatusForbidden:
 		s.Message += "; select your namespaces with -n, or ask for the ClusterRole finops-operator-billing-viewer-role"
 	}

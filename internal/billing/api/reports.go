@@ -8,6 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/explain"
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
+	"github.com/provider-finops/provider-finops/internal/billing/margin"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -25,6 +26,7 @@ type Reports interface {
 	ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error)
 	Statements(ctx context.Context, f statements.Filter) (StatementList, error)
 	Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error)
+	Margin(ctx context.Context, q margin.Query) (margin.Report, error)
 	// Export returns the number of rows, or UnknownRows. After an error, the output is incomplete.
 	Export(ctx context.Context, q export.Request, w io.Writer) (int, error)
 }

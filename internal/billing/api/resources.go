@@ -24,7 +24,7 @@ type responder func(ctx context.Context, from Database, w http.ResponseWriter) e
 // parsers read the parameters of each resource. Their result is valid only if
 // parameters.err then returns nil.
 var parsers = map[Resource]func(*parameters) responder{
-	Bills: parseBill, Explanations: parseExplanation, Exports: parseExport, Impacts: parseImpact, Statements: parseStatements,
+	Bills: parseBill, Explanations: parseExplanation, Exports: parseExport, Impacts: parseImpact, Margins: parseMargin, Statements: parseStatements,
 }
 
 // accountParsers replace parsers on the path of a BillingAccount.

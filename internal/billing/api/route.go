@@ -31,11 +31,15 @@ const (
 	Explanations Resource = "explanations"
 	Exports      Resource = "exports"
 	Impacts      Resource = "impacts"
+	Margins      Resource = "margins"
 	Statements   Resource = "statements"
 )
 
 // Kinds maps every resource to the kind that API discovery reports.
-var Kinds = map[Resource]string{Bills: "Bill", Explanations: "Explanation", Exports: "Export", Impacts: "Impact", Statements: "Statement"}
+var Kinds = map[Resource]string{Bills: "Bill", Explanations: "Explanation", Exports: "Export", Impacts: "Impact", Margins: "Margin", Statements: "Statement"}
+
+// Namespaced reports whether the resource can be limited to namespaces.
+func (r Resource) Namespaced() bool { return r != Margins }
 
 // maxNamespaces bounds the access reviews that one request causes.
 const maxNamespaces = 100
@@ -87,11 +91,14 @@ func parseRoute(r *http.Request) (Route, *parameters, error) {
 		return Route{}, nil, Errorf(http.StatusNotFound, "unknown path: use %s[/namespaces/NAME]/RESOURCE with one of %v, or %[1]s/%[3]s/NAME/RESOURCE with one of %[4]v",
 			Prefix, slices.Sorted(maps.Keys(Kinds)), AccountsResource, slices.Sorted(maps.Keys(accountParsers)))
 	}
+	if route.Namespaces != nil && !route.Resource.Namespaced() {
+		return Route{}, nil, Errorf(http.StatusNotFound, "%s cover the whole cluster: use %s/%[1]s", route.Resource, Prefix)
+	}
 	if r.Method != http.MethodGet {
 		return Route{}, nil, Errorf(http.StatusMethodNotAllowed, "the billing API is read-only: use GET")
 	}
 	p := newParameters(r.URL.RawQuery)
-	if p.ofAccount = route.Account != ""; p.ofAccount {
+	if p.ofAccount = route.Account != ""; p.ofAccount || !route.Resource.Namespaced() {
 		return route, p, nil
 	}
 	if names := optional(p, "namespace", nil, parseNamespaces); route.Namespaces == nil {

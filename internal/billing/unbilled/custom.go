@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -37,7 +38,7 @@ func (t *tally) addCustom(ctx context.Context, l *ledger, hours []storedHour, ma
 	if len(batches) == 0 {
 		return nil
 	}
-	index, err := t.indexSources(ctx, spans)
+	index, err := indexSources(ctx, t.snap, spans)
 	for _, q := range batches {
 		if err == nil {
 			err = postgres.EachSeries(ctx, t.snap.Tx, q, t.scope.Namespaces, func(s *charge.Series) error { return t.addSeries(s, index) })
@@ -46,13 +47,13 @@ func (t *tally) addCustom(ctx context.Context, l *ledger, hours []storedHour, ma
 	return err
 }
 
-func (t *tally) indexSources(ctx context.Context, spans []span) (charge.SourceIndex[*span], error) {
+func indexSources(ctx context.Context, snap *report.Snapshot, spans []span) (charge.SourceIndex[*span], error) {
 	byVersion := map[int64][]*span{}
 	for i := range spans {
 		byVersion[spans[i].VersionID] = append(byVersion[spans[i].VersionID], &spans[i])
 	}
 	index := charge.SourceIndex[*span]{}
-	return index, postgres.SubscriptionSources(ctx, t.snap.Tx, t.snap.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, text []byte) error {
+	return index, postgres.SubscriptionSources(ctx, snap.Tx, snap.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, text []byte) error {
 		var given []v1alpha1.UsageSource
 		if err := json.Unmarshal(text, &given); err != nil {
 			return fmt.Errorf("cannot read the usage sources of version %d: %w", id, err)

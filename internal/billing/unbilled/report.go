@@ -1,6 +1,6 @@
-// Package unbilled finds the usage that no Subscription pays for, or that several do. It
-// always reads the whole cluster and names the Subscriptions of all tenants, so the
-// billing API must not serve it.
+// Package unbilled finds the usage that no Subscription pays for, or that several do, and
+// whose usage OpenCost's cost is for. It always reads the whole cluster and names the
+// Subscriptions of all tenants, so the billing API must not serve it to tenants.
 package unbilled
 
 import (

@@ -3,6 +3,7 @@ package unbilled
 import (
 	"cmp"
 	"context"
+	"iter"
 	"maps"
 	"math"
 	"math/big"
@@ -69,15 +70,30 @@ func (t *tally) addAllocations(ctx context.Context, hours []storedHour) error {
 		return nil
 	}
 	spans, err := readSpans(ctx, t.snap, hours)
-	for err == nil && len(hours) > 0 {
-		q := postgres.UsageQuery{ClusterID: t.snap.ClusterID, Aggregation: hours[0].Aggregation, First: hours[0].Hour, End: hours[0].Hour}
-		for n := 0; n < maxBatchHours && len(hours) > 0 && hours[0].Hour.Equal(q.End) && hours[0].Aggregation == q.Aggregation; n++ {
-			q.End, hours = q.End.Add(hour.Length), hours[1:]
-		}
-		q.Inline = during(spans, q.First, q.End)
-		err = postgres.ReadNamespaceTotals(ctx, t.snap.Tx, q, func(total postgres.Usage) { t.add(total, spans) })
+	if err != nil {
+		return err
 	}
-	return err
+	for q := range allocationBatches(t.snap, spans, hours) {
+		if err := postgres.ReadNamespaceTotals(ctx, t.snap.Tx, q, func(total postgres.Usage) { t.add(total, spans) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// allocationBatches yields the queries that cover sorted hours.
+func allocationBatches(snap *report.Snapshot, spans []span, hours []storedHour) iter.Seq[postgres.UsageQuery] {
+	return func(yield func(postgres.UsageQuery) bool) {
+		for rest := hours; len(rest) > 0; {
+			q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: rest[0].Aggregation, First: rest[0].Hour, End: rest[0].Hour}
+			for n := 0; n < maxBatchHours && len(rest) > 0 && rest[0].Hour.Equal(q.End) && rest[0].Aggregation == q.Aggregation; n++ {
+				q.End, rest = q.End.Add(hour.Length), rest[1:]
+			}
+			if q.Inline = during(spans, q.First, q.End); !yield(q) {
+				return
+			}
+		}
+	}
 }
 
 func (t *tally) add(total postgres.Usage, spans []span) {

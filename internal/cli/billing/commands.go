@@ -10,6 +10,7 @@ func commands(o *options) []*cobra.Command {
 		newBillCommand(o),
 		newDiffCommand(o),
 		newUnbilledCommand(o),
+		newMarginCommand(o),
 		newUICommand(o),
 
 		// Prices.

@@ -67,7 +67,7 @@ func TestCompletion(t *testing.T) {
 	// The last line is cobra's directive: 4 disables file names, and 6 also the trailing space.
 	for line, want := range map[string]string{
 		"bill -o j":                      "json :4",
-		"bill --by day,me":                "day,meter :4",
+		"bill --by day,me":               "day,meter :4",
 		"bill --by l":                    "label: :6",
 		"diff 2027-01 2027":              "2027-01 2027-02 :4",
 		"diff 2027-01 2027-02 2":         ":4",

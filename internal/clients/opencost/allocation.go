@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
@@ -42,6 +43,9 @@ type Allocation struct {
 	// Average cores and bytes requested from Start to End. They are unknown, not zero,
 	// if OpenCost sends null.
 	CPURequest, RAMRequest decimal.Optional
+
+	// Cost is in units of the currency of OpenCost's prices. It is unknown without a valid total.
+	Cost cost.Item
 
 	// Idle is set only for the item that [Query.IncludeIdle] adds. It is the cost of the
 	// node capacity that no workload requested or used, in units of the currency of
@@ -112,12 +116,12 @@ func (i *item) allocation(key string, q *preparedQuery) (Allocation, error) {
 		Minutes: i.minutes.Decimal, CPUCores: i.cpuCores.Decimal, RAMBytes: i.ramBytes.Decimal,
 		GPUs: i.gpus.Decimal, GPUUsage: i.gpuUsage.Decimal, PVByteHours: i.pvByteHours.Decimal,
 		SentBytes: i.sentBytes.Decimal, RecvBytes: i.recvBytes.Decimal,
-		CPURequest: i.cpuRequest.optional(), RAMRequest: i.ramRequest.optional(),
+		CPURequest: i.cpuRequest.optional(), RAMRequest: i.ramRequest.optional(), Cost: i.cost(),
 	}
 	if i.gpuNested.known {
 		a.GPUUsage = i.gpuNested.Decimal
 	}
-	if i.readCosts {
+	if i.idle {
 		a.Idle = map[meter.Name]decimal.Decimal{meter.CPUHour: i.cpuCost.Decimal, meter.GPUHour: i.gpuCost.Decimal, meter.RAMGbHour: i.ramCost.Decimal}
 	}
 	a.identify(i, q.dimensions)

@@ -149,7 +149,7 @@ func TestRecordedResponses(t *testing.T) {
 			if at := slices.IndexFunc(all, func(a Allocation) bool { return a.Name == tc.want.item.Name }); at >= 0 {
 				got.item = all[at]
 			}
-			requests := cmpopts.IgnoreFields(Allocation{}, "CPURequest", "RAMRequest") // See TestItem.
+			requests := cmpopts.IgnoreFields(Allocation{}, "CPURequest", "RAMRequest", "Cost") // See TestItem and FuzzItem.
 			if diff := cmp.Diff(tc.want, got, cmp.AllowUnexported(want{}), cmpopts.EquateErrors(), requests); diff != "" {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
 			}

@@ -210,7 +210,7 @@ func (d *decoder) item(key string) (Allocation, error) {
 		return Allocation{}, err
 	}
 
-	i := item{readCosts: d.query.IncludeIdle && key == idleKey}
+	i := item{idle: d.query.IncludeIdle && key == idleKey}
 	d.items.reset(value)
 	err = i.read(&d.items)
 	if d.items.duplicate {

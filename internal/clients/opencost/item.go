@@ -3,6 +3,7 @@ package opencost
 import (
 	"fmt"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
@@ -22,8 +23,12 @@ type item struct {
 
 	cpuRequest, ramRequest quantity
 
-	readCosts                 bool // Costs are skipped unless this is set before read.
-	cpuCost, gpuCost, ramCost quantity
+	idle bool // It is the requested idle item. Set it before read.
+
+	// Each cost includes its adjustment. An invalid one fails only the idle item, because no
+	// charge depends on the others.
+	cpuCost, gpuCost, ramCost, pvCost, networkCost, balancerCost, totalCost quantity
+	invalidCost                                                             bool
 
 	gpuUsage  quantity // Up to v2.4.
 	gpuNested quantity // Later versions: inside gpuAllocation, which is null without a GPU.
@@ -78,12 +83,6 @@ func (i *item) read(r *reader) error {
 			i.gpuUsage, err = r.quantity("gpuUsageAverage")
 		case "gpuAllocation":
 			err = i.readGPUs(r)
-		case "cpuCost":
-			i.cpuCost, err = i.cost(r, "cpuCost")
-		case "gpuCost":
-			i.gpuCost, err = i.cost(r, "gpuCost")
-		case "ramCost":
-			i.ramCost, err = i.cost(r, "ramCost")
 		case "pvByteHours":
 			i.pvByteHours, err = r.quantity("pvByteHours")
 		case "networkTransferBytes":
@@ -91,18 +90,62 @@ func (i *item) read(r *reader) error {
 		case "networkReceiveBytes":
 			i.recvBytes, err = r.quantity("networkReceiveBytes")
 		default:
-			r.skip()
+			err = i.readCost(r, name)
 		}
 	}
 	return err
 }
 
-func (i *item) cost(r *reader, member string) (quantity, error) {
-	if !i.readCosts {
+// readCost adds a member to the cost that it is a part of, or skips it.
+func (i *item) readCost(r *reader, name []byte) error {
+	var sum *quantity
+	switch string(name) {
+	case "cpuCost", "cpuCostAdjustment":
+		sum = &i.cpuCost
+	case "gpuCost", "gpuCostAdjustment":
+		sum = &i.gpuCost
+	case "ramCost", "ramCostAdjustment":
+		sum = &i.ramCost
+	case "pvCost", "pvCostAdjustment":
+		sum = &i.pvCost
+	case "networkCost", "networkCostAdjustment":
+		sum = &i.networkCost
+	case "loadBalancerCost", "loadBalancerCostAdjustment":
+		sum = &i.balancerCost
+	case "totalCost":
+		sum = &i.totalCost
+	default:
 		r.skip()
-		return quantity{}, nil
+		return nil
 	}
-	return r.quantity(member)
+	member := ""
+	if i.idle {
+		member = string(name)
+	}
+	part, err := r.quantity(member)
+	if i.invalidCost = i.invalidCost || err != nil; i.idle && err != nil {
+		return err
+	}
+	if sum.known = sum.known || part.known; part.Sign() != 0 {
+		sum.Decimal = sum.Add(part.Decimal)
+	}
+	return nil
+}
+
+// cost returns the costs in the order of cost.Kinds.
+func (i *item) cost() cost.Item {
+	if !i.totalCost.known || i.invalidCost {
+		return cost.Item{}
+	}
+	c := cost.Item{Known: true}
+	other := i.totalCost.Decimal
+	for n, part := range [...]*quantity{&i.cpuCost, &i.gpuCost, &i.ramCost, &i.pvCost, &i.networkCost, &i.balancerCost} {
+		if part.Sign() != 0 {
+			c.Amounts[n], other = part.Decimal, other.Sub(part.Decimal)
+		}
+	}
+	c.Amounts[len(c.Amounts)-1] = other
+	return c
 }
 
 func (i *item) readProperties(r *reader) error {

@@ -46,11 +46,13 @@ type reference struct {
 	GPUAllocation struct {
 		Usage jsontext.Value `json:"gpuUsageAverage"`
 	} `json:"gpuAllocation"`
+
+	Members map[string]jsontext.Value `json:"-"`
 }
 
 func (r reference) item() (item, error) {
 	var failed error
-	quantity := func(v jsontext.Value) quantity {
+	parse := func(v jsontext.Value) quantity {
 		if v == nil || v.Kind() == 'n' {
 			return quantity{}
 		}
@@ -66,14 +68,24 @@ func (r reference) item() (item, error) {
 		namespace: []byte(r.Properties.Namespace), pod: []byte(r.Properties.Pod), container: []byte(r.Properties.Container),
 		controller: []byte(r.Properties.Controller), controllerKind: []byte(r.Properties.ControllerKind),
 		windowStart: []byte(r.Window.Start), windowEnd: []byte(r.Window.End), start: []byte(r.Start), end: []byte(r.End),
-		minutes: quantity(r.Minutes), cpuCores: quantity(r.CPUCores), ramBytes: quantity(r.RAMBytes), gpus: quantity(r.GPUs),
-		gpuUsage: quantity(r.GPUUsage), gpuNested: quantity(r.GPUAllocation.Usage), pvByteHours: quantity(r.PVByteHours),
-		sentBytes: quantity(r.SentBytes), recvBytes: quantity(r.RecvBytes), cpuRequest: quantity(r.CPURequest), ramRequest: quantity(r.RAMRequest),
+		minutes: parse(r.Minutes), cpuCores: parse(r.CPUCores), ramBytes: parse(r.RAMBytes), gpus: parse(r.GPUs),
+		gpuUsage: parse(r.GPUUsage), gpuNested: parse(r.GPUAllocation.Usage), pvByteHours: parse(r.PVByteHours),
+		sentBytes: parse(r.SentBytes), recvBytes: parse(r.RecvBytes), cpuRequest: parse(r.CPURequest), ramRequest: parse(r.RAMRequest),
 	}
 	if r.Name != nil {
 		i.name = []byte(*r.Name)
 	}
-	return i, failed
+	err := failed // An invalid cost does not fail the item.
+	failed = nil
+	for name, sum := range map[string]*quantity{
+		"cpu": &i.cpuCost, "gpu": &i.gpuCost, "ram": &i.ramCost, "pv": &i.pvCost, "network": &i.networkCost, "loadBalancer": &i.balancerCost,
+	} {
+		cost, adjustment := parse(r.Members[name+"Cost"]), parse(r.Members[name+"CostAdjustment"])
+		sum.Decimal, sum.known = cost.Add(adjustment.Decimal), cost.known || adjustment.known
+	}
+	i.totalCost = parse(r.Members["totalCost"])
+	i.invalidCost = failed != nil
+	return i, err
 }
 
 // FuzzItem checks that item.read and json.Unmarshal accept the same well-formed values
@@ -95,6 +107,7 @@ func FuzzItem(f *testing.F) {
 		`{"properties":{"pod":1}}`, `{"window":[]}`, `{"minutes":"1"}`, `{"minutes":{}}`, `{"minutes":-0.5e-3,"gpuCount":1e400}`,
 		`{"x":[{"a":1,"b":[true,false,null,"]}"]},{"a":[]}],"y":{"a":{"a":{}}}}`, `{"x":{"a":1,"b":2,"a":3}}`, `{"x":[{"a":1,"a":1}]}`,
 		"{\t\"name\" :\r\n\"a\" , \"minutes\" : 1 }", `{"gpuAllocation":{"gpuUsageAverage":0.5,"gpuUsageAverage":1}}`, `{"":1,"":2}`,
+		`{"cpuCost":1e-5,"cpuCostAdjustment":-2,"ramCost":{"a":1},"totalCost":null}`,
 	} {
 		fuzztest.Add(f, []byte(text))
 	}
@@ -108,6 +121,7 @@ func FuzzItem(f *testing.F) {
 
 		var ref reference
 		wantErr := json.Unmarshal(value, &ref)
+		wantErr = errors.Join(wantErr, json.Unmarshal(value, &ref.Members))
 		want, rangeErr := ref.item()
 		wantErr = errors.Join(wantErr, rangeErr)
 

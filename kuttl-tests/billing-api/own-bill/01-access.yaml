@@ -8,6 +8,8 @@ commands:
         rejected Forbidden kubectl get --raw "$api/namespaces/globex/$resource" --as=alice
       done
       rejected forbidden as alice bill -A
+      rejected finops-operator-billing-margins-role as alice margin
+      kubectl create clusterrolebinding margins --clusterrole=finops-operator-billing-margins-role --user=olga
       rejected forbidden as alice bill -n acme,globex
       rejected forbidden as alice bill --account absent
       rejected 'BillingAccount "absent" not found' kubectl get --raw "$api/billingaccounts/absent/bills"
@@ -17,4 +19,5 @@ commands:
 
       same_as_database impact acme/acme-web
       hidden_from_alice 'globex|987654321' "impacts?subscription=acme/acme-platform"
+      prints "Margin for" as olga margin
       prints "api,ok," as alice doctor -n acme -o csv

@@ -149,7 +149,7 @@ func writeDiscovery(w http.ResponseWriter) {
 	for _, resource := range slices.Sorted(maps.Keys(api.Kinds)) {
 		kind := api.Kinds[resource]
 		list.APIResources = append(list.APIResources, metav1.APIResource{
-			Name: string(resource), SingularName: strings.ToLower(kind), Kind: kind, Namespaced: true, Verbs: []string{"get"},
+			Name: string(resource), SingularName: strings.ToLower(kind), Kind: kind, Namespaced: resource.Namespaced(), Verbs: []string{"get"},
 		})
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -161,5 +161,6 @@ func TestAggregatedServer(t *testing.T) {
 	})
 
 	t.Run("accounts need get", func(t *testing.T) { tenants{t, c}.testAccounts(db) })
+	t.Run("margins have their own permission", func(t *testing.T) { tenants{t, c}.testMargins() })
 	t.Run("workloads are named where the caller may read", func(t *testing.T) { tenants{t, c}.testWorkloads(db) })
 }

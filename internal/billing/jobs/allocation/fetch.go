@@ -177,6 +177,7 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 		m, corrections := collection.Measure(item, b.Hour)
 		corrected.Add(corrections)
 		s.count++
+		s.costs.Add(a.Namespace, &a.Cost)
 		if err := encoder.Encode(&m); err != nil {
 			return nil, corrected, fmt.Errorf("cannot write row %d to the temporary file: %w", s.count, err)
 		}

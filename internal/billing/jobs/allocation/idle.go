@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 )
@@ -68,11 +67,7 @@ func (r *run) collectIdleHour(ctx context.Context, h time.Time) error {
 	if err != nil {
 		return errors.Join(err, postgres.RecordIdleFailure(ctx, r.pool, r.scope.ClusterID, h, err, r.now))
 	}
-	prices := r.idlePrices
-	// OpenCost applies its present rates to any hour.
-	if due := r.activeBook.PricesAt(h).Rates; len(r.activeBook.Scheduled) > 0 && due != nil {
-		costs, prices = costs.Reprice(prices, charge.RatesOf(due))
-	}
+	costs, prices := r.reprice(h, costs)
 	return postgres.StoreIdleHour(ctx, r.pool, r.scope.ClusterID, h, costs, prices, r.now)
 }
 

@@ -192,9 +192,13 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 		record.Corrections = f.corrections
 	}
 	// Rules say how to interpret the rows, such as what CPU is averaged over. They must
-	// not change once a row is final, because it may have been billed.
+	// not change once a row is final, because it may have been billed. The cost stays too: OpenCost
+	// applies its present prices to any hour.
 	if err == nil && stored.Rows > 0 && !before.HasFinal {
 		record.Rules = &f.batch.Rules
+		if err := r.storeCosts(ctx, tx, f); err != nil {
+			return err
+		}
 	}
 	if err := postgres.RecordHour(ctx, tx, r.scope, record, r.now); err != nil {
 		return err

@@ -3,6 +3,7 @@ package allocation
 import (
 	files "github.com/provider-finops/provider-finops/internal/billing/spool"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
 )
 
 // A spool buffers the encoded rows of a response on disk until it is complete, because
@@ -13,6 +14,7 @@ type spool struct {
 
 	hasUsage bool                // Some row has CPU or RAM usage.
 	requests collection.Requests // Those that some row has.
+	costs    cost.Tally
 }
 
 // Sizes of the write buffers, in bytes. There is a delta for every few rows.

@@ -20,6 +20,20 @@ func (x SourceIndex[T]) Add(source Source, owner T) {
 	x[key] = append(x[key], ownedSource[T]{source, owner})
 }
 
+// Divided returns the namespaces in which a source selects only some workloads. "" stands for
+// any namespace. In the others, all workloads have the same owners.
+func (x SourceIndex[T]) Divided() map[string]bool {
+	divided := map[string]bool{}
+	for _, sources := range x {
+		for _, s := range sources {
+			if whole := s.source.Name == "" && (s.source.Kind == "" || s.source.Kind == kindPod); !whole {
+				divided[s.source.Namespace] = true
+			}
+		}
+	}
+	return divided
+}
+
 // Owners returns each owner of a source that selects w once.
 func (x SourceIndex[T]) Owners(w Workload) []T {
 	var owners []T

@@ -1,0 +1,109 @@
+package margin
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+)
+
+type builder struct {
+	*table
+
+	snap  *report.Snapshot
+	query Query
+	now   time.Time
+	first time.Time // The hour of the cluster's first record.
+
+	versions  map[int64]*bill.Version
+	contracts *report.Contracts
+}
+
+// Build computes the report. Its errors include those of [Query.Check] and Snapshot.Entries.
+func Build(ctx context.Context, snap *report.Snapshot, q Query, now time.Time) (Report, error) {
+	if !snap.Scope.All() || snap.Scope.AccountUID != "" {
+		return Report{}, bill.Invalidf("the margin is that of the whole cluster: select no namespace or account, and group by them instead")
+	}
+	if err := q.Check(); err != nil {
+		return Report{}, err
+	}
+	first, err := postgres.One[time.Time](ctx, snap.Tx, snap.Query("the first record", sqlFile("first_record"), nil))
+	b := &builder{table: newTable(q.By), snap: snap, query: q, now: now, first: hour.Of(first)}
+	if first.IsZero() {
+		b.first = q.Period.To
+	}
+	if err == nil && q.ByCustomer() {
+		if b.versions, err = snap.Versions(ctx, nil); err == nil && slices.Contains(q.By, bill.ByAccount) {
+			b.contracts, err = snap.NewContracts(ctx, nil)
+		}
+	}
+	for from := q.Period.From; err == nil && from.Before(q.Period.To); from = bill.MonthOf(from).To {
+		err = b.addMonth(ctx, bill.Period{From: from, To: slices.MinFunc([]time.Time{bill.MonthOf(from).To, q.Period.To}, time.Time.Compare)})
+	}
+	if err != nil {
+		return Report{}, err
+	}
+	r, err := b.report()
+	r.Period, r.Cluster, r.Accrued = q.Period, snap.ClusterID, q.Accrued
+	return r, err
+}
+
+// addMonth adds a period within one month.
+func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
+	month := bill.MonthOf(p.From)
+	q := report.Query{Period: p, By: slices.DeleteFunc(slices.Clone(b.query.By), func(key bill.Key) bool { return key == bill.ByMonth }), Accrued: b.query.Accrued, Now: b.now}
+	err := b.snap.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error { return b.addRevenue(month, e, provisional) })
+	if p.From.Before(b.first) {
+		p.From = b.first
+	}
+	if err != nil || !p.From.Before(p.To) {
+		return err
+	}
+	costs, hours, err := unbilled.Costs(ctx, b.snap, p, b.now)
+	if err != nil {
+		return err
+	}
+	for owner, amount := range costs {
+		version, err := b.version(ctx, owner.VersionID, month)
+		if err = errors.Join(err, b.addCost(month, owner, version, amount)); err != nil {
+			return err
+		}
+	}
+	type idleRow struct {
+		Hour            time.Time
+		Meter, Currency string
+		Amount          bill.Micros
+	}
+	hasIdle := map[time.Time]bool{}
+	err = postgres.Each(ctx, b.snap.Tx, b.snap.Query("the idle cost", sqlFile("idle"), pgx.NamedArgs{"from": p.From, "to": p.To}), func(r *idleRow) error {
+		hasIdle[r.Hour] = true
+		return b.addIdle(month, bill.Entry{Meter: r.Meter, Currency: r.Currency, Amount: r.Amount})
+	})
+	for _, h := range hours {
+		b.addHour(h, hasIdle[h.Start], !b.now.Before(h.Start.Add(hour.Length)))
+	}
+	return err
+}
+
+// version returns a Subscription's version with its account in a month. It returns nil if the
+// keys do not need it, or for the ID zero.
+func (b *builder) version(ctx context.Context, id int64, month bill.Period) (*bill.Version, error) {
+	stored := b.versions[id]
+	if stored == nil {
+		return stored, nil
+	}
+	v := *stored
+	account, err := b.contracts.Addressee(ctx, v.UID, month, month)
+	if account != nil {
+		v.Account = account.Name
+	}
+	return &v, err
+}

@@ -1,0 +1,80 @@
+// Package margin compares what a cluster bills with OpenCost's cost of running it. It covers
+// all tenants, so only platform operators may read it.
+package margin
+
+import (
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// A Report holds the revenue and cost of a period, in total and by keys.
+type Report struct {
+	bill.Period
+
+	Cluster string     `json:"cluster"`
+	By      []bill.Key `json:"by"` // Any of meter, month, account, tenant and namespace.
+
+	Accrued bool `json:"accrued,omitempty"`
+
+	Total Figures `json:"total"`
+	Items []Item  `json:"items"`
+
+	// Provisional is the part of the revenue that may change.
+	Provisional bill.Sums `json:"provisional"`
+	Gaps        []Gap     `json:"gaps"`
+}
+
+// An Item holds the figures of one combination of the keys. Values in parentheses stand for
+// what has no such key, as in (idle), (no subscription) and (load balancers).
+type Item struct {
+	Figures
+
+	Keys map[bill.Key]string `json:"keys"`
+}
+
+// Figures are amounts by currency. Nil, or null in JSON, means that the amount is unknown or
+// does not apply, whereas an empty object is zero.
+type Figures struct {
+	Coverage
+
+	Revenue bill.Sums `json:"revenue"` // As on the bill, or accrued.
+
+	Cost     *bill.Sums `json:"cost"`     // OpenCost's cost of the workloads.
+	Unbilled *bill.Sums `json:"unbilled"` // The part of Cost that no Subscription pays a meter for.
+	Idle     *bill.Sums `json:"idle"`     // The cost of unused node capacity. Cost excludes it.
+
+	// Margin is Revenue - Cost - Idle. It is nil if none of the Hours has a cost, and too high
+	// if some lack a cost or an idle cost.
+	Margin *bill.Sums `json:"margin"`
+
+	// Percent is Margin's share of Revenue, such as "12.5". It is empty unless all amounts
+	// have one currency and the revenue is positive.
+	Percent string `json:"marginPercent,omitempty"`
+}
+
+// Coverage counts the hours behind some Figures: those of the period or month that have
+// ended, since the cluster's first record. Figures that cannot have an idle cost or a cost, such
+// as those of the fee, do not lack it.
+type Coverage struct {
+	Hours            int `json:"hours"`
+	HoursWithoutCost int `json:"hoursWithoutCost"` // Also those with only a part of it.
+	HoursWithoutIdle int `json:"hoursWithoutIdle"`
+}
+
+// A GapReason says what is unknown about some hours.
+type GapReason string
+
+// The reasons.
+const (
+	NoCost        GapReason = "NoCost"
+	PartialCost   GapReason = "PartialCost"
+	NoIdleCost    GapReason = "NoIdleCost"
+	NotAttributed GapReason = "NotAttributed"
+)
+
+// A Gap is a range of hours whose cost is not fully known.
+type Gap struct {
+	bill.Period
+
+	Reason  GapReason `json:"reason"`
+	Message string    `json:"message"`
+}

@@ -1,0 +1,217 @@
+package margin
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// The values of the keys account, tenant and namespace for cost that is no customer's.
+const (
+	idleCapacity   = "(idle)"
+	noSubscription = "(no subscription)"
+	notAttributed  = "(not attributed)"
+)
+
+// kindLabels are the values of the key meter for the kinds of cost without one.
+var kindLabels = map[meter.Name]string{cost.LoadBalancers: "(load balancers)", cost.Other: "(other costs)"}
+
+var gapMessages = map[GapReason]string{
+	NoCost:        "no cost is stored",
+	PartialCost:   "only a part of the cost is stored",
+	NoIdleCost:    "no idle cost is stored",
+	NotAttributed: "retention has dropped the usage, so a part of the cost is neither a customer's nor counted as unbilled",
+}
+
+// A table adds up amounts by keys, and records which hours they cover.
+type table struct {
+	keys        []bill.Key
+	rows        map[string]*row
+	total       row
+	provisional bill.Sums
+
+	months map[string]*knowledge // By name. "" is the whole period.
+	gaps   []Gap
+}
+
+type row struct {
+	keys                          map[bill.Key]string
+	revenue, cost, unbilled, idle bill.Sums
+}
+
+// knowledge is the Coverage of some hours, and whether any has a cost or an idle cost.
+type knowledge struct {
+	Coverage
+
+	cost, idle bool
+}
+
+func newTable(keys []bill.Key) *table {
+	return &table{keys: keys, rows: map[string]*row{}, months: map[string]*knowledge{"": {}}, gaps: []Gap{}}
+}
+
+// add adds an entry to a column of its row and of the total. customer replaces the values
+// of a missing Version.
+func (t *table) add(month bill.Period, e bill.Entry, customer string, column func(*row) *bill.Sums) error {
+	if e.Amount == 0 {
+		return nil
+	}
+	values := make([]string, len(t.keys))
+	for i, key := range t.keys {
+		switch {
+		case key == bill.ByMonth:
+			values[i] = month.String()
+		case key == bill.ByMeter:
+			values[i] = cmp.Or(kindLabels[meter.Name(e.Meter)], e.Value(key), e.AdjustmentOrigin().Workload)
+		case e.Version == nil:
+			values[i] = customer
+		default:
+			values[i] = e.Value(key)
+		}
+	}
+	id := strings.Join(values, "\x00")
+	if t.rows[id] == nil {
+		t.rows[id] = &row{keys: map[bill.Key]string{}}
+		for i, key := range t.keys {
+			t.rows[id].keys[key] = values[i]
+		}
+	}
+	return errors.Join(column(t.rows[id]).Add(e.Currency, e.Amount), column(&t.total).Add(e.Currency, e.Amount))
+}
+
+func (t *table) addRevenue(month bill.Period, e bill.Entry, provisional bill.Micros) error {
+	return errors.Join(t.provisional.Add(e.Currency, provisional), t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue }))
+}
+
+func (t *table) addCost(month bill.Period, owner unbilled.CostOwner, version *bill.Version, amount bill.Micros) error {
+	e, customer := bill.Entry{Version: version, Meter: string(owner.Kind), Currency: owner.Currency, Amount: amount}, noSubscription
+	if owner.Unknown {
+		customer = notAttributed
+	}
+	err := t.add(month, e, customer, func(r *row) *bill.Sums { return &r.cost })
+	if owner.Metered || owner.Unknown {
+		return err
+	}
+	return errors.Join(err, t.add(month, e, customer, func(r *row) *bill.Sums { return &r.unbilled }))
+}
+
+func (t *table) addIdle(month bill.Period, e bill.Entry) error {
+	return t.add(month, e, idleCapacity, func(r *row) *bill.Sums { return &r.idle })
+}
+
+// addHour records what is known about an hour. Call it in their order. An hour that has not
+// ended cannot be complete, and is not counted.
+func (t *table) addHour(h unbilled.CostHour, hasIdle, ended bool) {
+	month := bill.MonthOf(h.Start).String()
+	if t.months[month] == nil {
+		t.months[month] = &knowledge{}
+	}
+	for _, k := range []*knowledge{t.months[""], t.months[month]} {
+		k.cost, k.idle = k.cost || h.Stored, k.idle || hasIdle
+		if !ended {
+			continue
+		}
+		k.Hours++
+		if !h.Whole {
+			k.HoursWithoutCost++
+		}
+		if !hasIdle {
+			k.HoursWithoutIdle++
+		}
+	}
+	for reason, applies := range map[GapReason]bool{NoCost: !h.Stored, PartialCost: h.Stored && !h.Whole, NoIdleCost: !hasIdle, NotAttributed: h.Unattributed} {
+		if !applies || !ended {
+			continue
+		}
+		i := slices.IndexFunc(t.gaps, func(g Gap) bool { return g.Reason == reason && g.To.Equal(h.Start) })
+		if i < 0 {
+			i, t.gaps = len(t.gaps), append(t.gaps, Gap{Period: bill.Period{From: h.Start}, Reason: reason, Message: gapMessages[reason]})
+		}
+		t.gaps[i].To = h.Start.Add(hour.Length)
+	}
+}
+
+// report returns the figures, or money.ErrOverflow.
+func (t *table) report() (Report, error) {
+	slices.SortFunc(t.gaps, func(a, b Gap) int { return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Reason, b.Reason)) })
+	r := Report{By: t.keys, Items: make([]Item, 0, len(t.rows)), Provisional: t.provisional, Gaps: t.gaps}
+	var err error
+	r.Total, err = t.total.figures(*t.months[""])
+	for _, row := range slices.SortedFunc(maps.Values(t.rows), t.compare) {
+		figures, rowErr := row.figures(*cmp.Or(t.months[row.keys[bill.ByMonth]], &knowledge{}))
+		r.Items, err = append(r.Items, Item{Figures: figures, Keys: row.keys}), cmp.Or(err, rowErr)
+	}
+	return r, err
+}
+
+// compare puts meters in their usual order, and placeholders last.
+func (t *table) compare(a, b *row) int {
+	for _, key := range t.keys {
+		x, y := a.keys[key], b.keys[key]
+		switch {
+		case x == y:
+			continue
+		case bill.IsPlaceholder(x) && !bill.IsPlaceholder(y):
+			return 1
+		case bill.IsPlaceholder(y) && !bill.IsPlaceholder(x):
+			return -1
+		case key == bill.ByMeter:
+			return meter.Compare(meter.Name(x), meter.Name(y))
+		}
+		return cmp.Compare(x, y)
+	}
+	return 0
+}
+
+// applies reports whether the row's keys allow a cost and an idle cost.
+func (r *row) applies() (hasCost, hasIdle bool) {
+	hasCost, hasIdle = true, true
+	for key, value := range r.keys {
+		if ofCustomer(key) {
+			hasCost, hasIdle = hasCost && value != idleCapacity, hasIdle && value == idleCapacity
+		} else if name := meter.Name(value); key == bill.ByMeter {
+			hasCost = hasCost && (slices.Contains(cost.Kinds(), name) || slices.Contains(slices.Collect(maps.Values(kindLabels)), value))
+			hasIdle = hasIdle && meter.Lookup(name).Requestable
+		}
+	}
+	return hasCost, hasIdle
+}
+
+func (r *row) figures(k knowledge) (Figures, error) {
+	f := Figures{Revenue: r.revenue, Coverage: k.Coverage}
+	hasCost, hasIdle := r.applies()
+	if !hasCost && k.cost {
+		f.HoursWithoutCost = 0
+	}
+	if !hasIdle {
+		f.HoursWithoutIdle = 0
+	}
+	if hasCost && k.cost {
+		f.Cost, f.Unbilled = &r.cost, &r.unbilled
+	}
+	if hasIdle && k.idle {
+		f.Idle = &r.idle
+	}
+	if !k.cost {
+		return f, nil
+	}
+	margin, err := r.revenue.Minus(r.cost)
+	if err == nil {
+		margin, err = margin.Minus(r.idle)
+	}
+	f.Margin = &margin
+	if all := bill.Currencies(r.revenue, r.cost, r.idle); len(all) == 1 && r.revenue[all[0]] > 0 {
+		share := big.NewRat(int64(margin[all[0]]), int64(r.revenue[all[0]]))
+		f.Percent = share.Mul(share, big.NewRat(100, 1)).FloatString(1)
+	}
+	return f, err
+}

@@ -1,0 +1,137 @@
+package billing
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/provider-finops/provider-finops/internal/billing/margin"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+func newMarginCommand(o *options) *cobra.Command {
+	var f billFlags
+	cmd := &cobra.Command{
+		Use:   "margin",
+		Short: "Compare the cluster's revenue with OpenCost's cost",
+		Long: `Show what is billed, what OpenCost says the workloads and the idle capacity cost, and the
+difference. It covers the whole cluster, and is for platform operators.`,
+		Example: `  kubectl finops margin --period last-month
+  kubectl finops margin --accrued --by account
+  kubectl finops margin --database --from 2027-01 --to 2027-04 --by month -o csv`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if o.namespaces != nil {
+				return bill.Invalidf("the margin is that of the whole cluster: leave out --namespace, and use --by namespace")
+			}
+			q := margin.Query{Accrued: f.accrued}
+			if q.Period, err = f.parsePeriod(cmd.Flags().Changed, o.now()); err != nil {
+				return err
+			}
+			if q.By, err = margin.ParseKeys(f.by); err != nil {
+				return err
+			}
+			if err := q.Check(); err != nil {
+				return err
+			}
+			o.progress("Adding up " + q.Period.String())
+			reports, err := o.reports(cmd.Context())
+			if err != nil {
+				return err
+			}
+			r, err := reports.Margin(cmd.Context(), q)
+			if err != nil {
+				return err
+			}
+			return o.print(result{value: r, table: func(w io.Writer) { writeMarginTable(w, r) }, csv: func(w *csvWriter) { writeMarginRecords(w, r) }})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.period, "period", "", "A UTC `PERIOD`: 2027-01, 2027-01-15, 2027-01-15T09, last-month, or FIRST..LAST with both included (default: the current month)")
+	flags.StringVar(&f.from, "from", "", "Start with this `PERIOD`")
+	flags.StringVar(&f.to, "to", "", "End before this `PERIOD`")
+	flags.StringVar(&f.by, "by", string(bill.ByMeter), "Group by `KEY[,KEY]`: meter, month, account, tenant, namespace")
+	flags.BoolVar(&f.accrued, "accrued", false, accruedUsage)
+	return cmd
+}
+
+func writeMarginTable(w io.Writer, r margin.Report) {
+	fmt.Fprintf(w, "Margin for %s (UTC), cluster %s\n\n", r.Period, plugin.Printable(r.Cluster))
+	t := keyTable(r.By, "REVENUE", "WORKLOAD COST", "OF WHICH UNBILLED", "IDLE COST", "MARGIN", "%")
+	for i := range r.Items {
+		t.row(append(keyLabels(r.By, r.Items[i].Keys, ""), marginCells(r.Items[i].Figures)...)...)
+	}
+	t.row(append(totalLabel(len(r.By)), marginCells(r.Total)...)...)
+	t.write(w)
+
+	var notes []string
+	if len(r.Provisional) > 0 {
+		notes = append(notes, fmt.Sprintf("%s of the revenue is provisional and may change.", formatSums(r.Provisional)))
+	}
+	if r.Total.HoursWithoutCost > 0 {
+		notes = append(notes, fmt.Sprintf("The cost of %d of the %d hours is missing or incomplete.", r.Total.HoursWithoutCost, r.Total.Hours))
+	}
+	if r.Total.HoursWithoutIdle > 0 {
+		notes = append(notes, fmt.Sprintf("The idle cost of %d of the %d hours is missing. It is collected for final hours if the CostJob has collectIdle.",
+			r.Total.HoursWithoutIdle, r.Total.Hours))
+	}
+	if i := slices.IndexFunc(r.Gaps, func(g margin.Gap) bool { return g.Reason == margin.NotAttributed }); i >= 0 {
+		notes = append(notes, fmt.Sprintf("From %s, %s.", r.Gaps[i].From.Format("2006-01-02"), r.Gaps[i].Message))
+	}
+	if r.Total.Margin != nil && len(bill.Currencies(r.Total.Revenue, *r.Total.Margin)) > 1 {
+		notes = append(notes, "Currencies are not converted, so each has its own margin.")
+	}
+	if len(notes) > 0 {
+		fmt.Fprintln(w)
+	}
+	for _, note := range notes {
+		fmt.Fprintln(w, plugin.Printable(note))
+	}
+}
+
+// marginCells shows a margin that lacks some cost as an upper bound.
+func marginCells(f margin.Figures) []any {
+	cell := func(sums *bill.Sums, missing int) number {
+		switch {
+		case sums != nil:
+			return formatSums(*sums)
+		case missing > 0 && missing == f.Hours:
+			return "unknown"
+		}
+		return ""
+	}
+	result := cell(f.Margin, f.HoursWithoutCost)
+	if f.Margin != nil && f.HoursWithoutCost+f.HoursWithoutIdle > 0 {
+		result = "at most " + result
+	}
+	return []any{f.Revenue, cell(f.Cost, f.HoursWithoutCost), cell(f.Unbilled, f.HoursWithoutCost), cell(f.Idle, f.HoursWithoutIdle), result, number(f.Percent)}
+}
+
+// writeMarginRecords writes a record per item and currency. An amount that is unknown or does
+// not apply is empty.
+func writeMarginRecords(w *csvWriter, r margin.Report) {
+	w.row(append(cellsOf(r.By), "currency", "revenue", "cost", "unbilled", "idle", "margin", "hours", "hoursWithoutCost", "hoursWithoutIdle")...)
+	for i := range r.Items {
+		item := &r.Items[i]
+		columns := []*bill.Sums{&item.Revenue, item.Cost, item.Unbilled, item.Idle, item.Margin}
+		var known []bill.Sums
+		for _, sums := range columns {
+			known = append(known, *cmp.Or(sums, &bill.Sums{}))
+		}
+		for _, currency := range bill.Currencies(known...) {
+			cells := append(keyCells(r.By, item.Keys), currency)
+			for _, sums := range columns {
+				if sums == nil {
+					cells = append(cells, "")
+				} else {
+					cells = append(cells, (*sums)[currency])
+				}
+			}
+			w.row(append(cells, item.Hours, item.HoursWithoutCost, item.HoursWithoutIdle)...)
+		}
+	}
+}
