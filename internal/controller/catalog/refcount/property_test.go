@@ -31,7 +31,7 @@ func TestRandomOperations(t *testing.T) {
 			versions = append(versions, f.create(fmt.Sprintf(shapes[rng.IntN(len(shapes))], step)))
 		case operation < 6:
 			// The newest versions are the ones being locked.
-			catalogapitest.Delete(t, f.client, versions[max(0, len(versions)-1-rng.IntN(4))])
+			f.deleteAsRead(versions[max(0, len(versions)-1-rng.IntN(4))])
 		case operation == 6:
 			if cv := versions[rng.IntN(len(versions))]; exists(t, f.client, cv) && cv.DeletionTimestamp == nil && len(cv.Finalizers) > 0 {
 				releases = append(releases, f.release(f.tenant, fmt.Sprint("r", step), cv))
@@ -58,6 +58,18 @@ func TestRandomOperations(t *testing.T) {
 	for _, cv := range versions {
 		catalogapitest.WaitGone(t, f.client, cv)
 	}
+}
+
+// deleteAsRead deletes a version with a precondition. Otherwise the API server ignores a
+// finalizer that is added during the request; see TestLockingDuringADeleteRequest.
+func (f *fixture) deleteAsRead(cv *v1alpha1.ComponentVersion) {
+	apitest.Eventually(f.t, "the deletion of "+cv.Name, func(ctx context.Context) error {
+		current := &v1alpha1.ComponentVersion{}
+		if err := f.client.Get(ctx, client.ObjectKeyFromObject(cv), current); err != nil {
+			return client.IgnoreNotFound(err)
+		}
+		return client.IgnoreNotFound(f.client.Delete(ctx, current, client.Preconditions{ResourceVersion: &current.ResourceVersion}))
+	})
 }
 
 // checkReferences fails the test if a Release or a committed lock names a missing
