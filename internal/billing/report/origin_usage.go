@@ -134,14 +134,14 @@ type usageVisitor func(s *chargedSpan, u charge.Usage, w charge.Workload, firstR
 // readUsage sets the usage of the spans.
 func (o *originReader) readUsage(ctx context.Context, day bill.Period, spans []*chargedSpan) error {
 	snap := o.entries.snapshot
-	var namespaces []string
+	var filter postgres.SourceFilter
 	if o.entries.uids != nil {
 		ids := make([]int64, len(spans))
 		for i, s := range spans {
 			ids[i] = s.VersionID
 		}
 		var err error
-		if namespaces, err = postgres.SourceNamespaces(ctx, snap.Tx, snap.ClusterID, ids); err != nil {
+		if filter, err = postgres.ReadSourceFilter(ctx, snap.Tx, snap.ClusterID, ids); err != nil {
 			return err
 		}
 	}
@@ -159,10 +159,10 @@ func (o *originReader) readUsage(ctx context.Context, day bill.Period, spans []*
 		}
 	}
 	hours := postgres.Hours{First: day.From, End: day.To}
-	if err := snap.readAllocations(ctx, hours, namespaces, spans, visit); err != nil {
+	if err := snap.readAllocations(ctx, hours, filter, spans, visit); err != nil {
 		return err
 	}
-	if err := snap.readSeries(ctx, hours, namespaces, spans, visit); err != nil {
+	if err := snap.readSeries(ctx, hours, filter, spans, visit); err != nil {
 		return err
 	}
 	for namespace, all := range waiting {
@@ -178,7 +178,7 @@ func (o *originReader) readUsage(ctx context.Context, day bill.Period, spans []*
 	return nil
 }
 
-func (s *Snapshot) readAllocations(ctx context.Context, hours postgres.Hours, namespaces []string, spans []*chargedSpan, visit usageVisitor) error {
+func (s *Snapshot) readAllocations(ctx context.Context, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {
 	var metered []postgres.MeteredSubscription
 	spans = slices.DeleteFunc(slices.Clone(spans), func(s *chargedSpan) bool {
 		return !slices.ContainsFunc(s.charges, func(c usageCharge) bool { return meter.Known(c.Source) })
@@ -194,7 +194,7 @@ func (s *Snapshot) readAllocations(ctx context.Context, hours postgres.Hours, na
 	queries, err := postgres.ChargedAggregations(ctx, s.Tx, postgres.Scope{ClusterID: s.ClusterID, Aggregation: s.Aggregation}, hours)
 	for i := 0; err == nil && i < len(queries); i++ {
 		queries[i].Inline = slices.Values(metered)
-		err = postgres.ReadWorkloadUsage(ctx, s.Tx, queries[i], namespaces, func(u postgres.Usage) {
+		err = postgres.ReadWorkloadUsage(ctx, s.Tx, queries[i], filter, func(u postgres.Usage) {
 			for _, m := range u.Meters {
 				visit(spans[u.SubscriptionIndex], m, u.Workload, u.Hour)
 			}
@@ -203,7 +203,7 @@ func (s *Snapshot) readAllocations(ctx context.Context, hours postgres.Hours, na
 	return err
 }
 
-func (s *Snapshot) readSeries(ctx context.Context, hours postgres.Hours, namespaces []string, spans []*chargedSpan, visit usageVisitor) error {
+func (s *Snapshot) readSeries(ctx context.Context, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {
 	q := postgres.SelectionQuery{ClusterID: s.ClusterID, Hours: hours}
 	spans = slices.DeleteFunc(slices.Clone(spans), func(s *chargedSpan) bool { return len(s.Meters) == 0 })
 	if len(spans) == 0 {
@@ -212,7 +212,7 @@ func (s *Snapshot) readSeries(ctx context.Context, hours postgres.Hours, namespa
 	for _, span := range spans {
 		q.Subscriptions = append(q.Subscriptions, span.CustomSubscription)
 	}
-	return postgres.ReadWorkloadSeries(ctx, s.Tx, q, namespaces, func(series *postgres.SelectedSeries) error {
+	return postgres.ReadWorkloadSeries(ctx, s.Tx, q, filter, func(series *postgres.SelectedSeries) error {
 		span := spans[series.SubscriptionIndex]
 		quantity, err := series.Quantity(charge.ActiveMinutes(span.Active, series.Hour))
 		if err != nil {

@@ -58,5 +58,5 @@ func EachCost(ctx context.Context, db DB, clusterID string, hours Hours, visit f
 // and sets only Namespace, Payers and the quantities. Nil namespaces select all.
 func ReadNamespaceShares(ctx context.Context, tx pgx.Tx, q UsageQuery, namespaces []string, visit func(Usage)) error {
 	q.TotalsFor = Hours{First: q.First, End: q.End}
-	return eachUsage(ctx, tx, NewQuery("read usage", sqlFile("namespace_shares"), inNamespaces(q.args(true), q.TotalsFor, namespaces)), visit)
+	return eachUsage(ctx, tx, NewQuery("read usage", sqlFile("namespace_shares"), SourceFilter{Namespaces: namespaces}.addTo(q.args(true), q.TotalsFor)), visit)
 }

@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -12,39 +11,42 @@ import (
 
 // ReadWorkloadUsage visits, in no order, what each Inline Subscription of q is charged for
 // over all of its hours, by workload and PriceBook. A workload has a pod only if it has no
-// controller, and can be visited more than once. Hour is when it first ran. Nil namespaces
-// select all. It leaves the settings of tx as they are.
-func ReadWorkloadUsage(ctx context.Context, tx pgx.Tx, q UsageQuery, namespaces []string, visit func(Usage)) error {
-	args := inNamespaces(q.args(false), Hours{First: q.First, End: q.End}, namespaces)
+// controller, and can be visited more than once. Hour is when it first ran.
+// It leaves the settings of tx as they are.
+func ReadWorkloadUsage(ctx context.Context, tx pgx.Tx, q UsageQuery, filter SourceFilter, visit func(Usage)) error {
+	args := filter.addTo(q.args(false), Hours{First: q.First, End: q.End})
 	return eachUsage(ctx, tx, NewQuery("read the usage by workload", sqlFile("workload_usage"), args), visit)
 }
 
 // ReadWorkloadSeries is [ReadWorkloadUsage] for custom meters, but by hour.
-func ReadWorkloadSeries(ctx context.Context, tx pgx.Tx, q SelectionQuery, namespaces []string, visit func(*SelectedSeries) error) error {
-	args := inNamespaces(q.args(q.Meters()), q.Hours, namespaces)
+func ReadWorkloadSeries(ctx context.Context, tx pgx.Tx, q SelectionQuery, filter SourceFilter, visit func(*SelectedSeries) error) error {
+	args := filter.addTo(q.args(q.Meters()), q.Hours)
 	return withInlineUsage(ctx, tx, func(db DB) error {
 		return Each(ctx, db, NewQuery("read the usage of custom meters by workload", sqlFile("workload_series"), args), visit)
 	})
 }
 
-func inNamespaces(args pgx.StrictNamedArgs, hours Hours, namespaces []string) pgx.StrictNamedArgs {
+// A SourceFilter skips usage that some usage sources cannot select. Usage passes if it fits any
+// of the lists. The zero value passes everything.
+type SourceFilter struct {
+	Namespaces               []string
+	Controllers, Pods, Kinds []string // Of the sources without a namespace.
+}
+
+func (f SourceFilter) addTo(args pgx.StrictNamedArgs, hours Hours) pgx.StrictNamedArgs {
 	var starts []time.Time
 	for h := hours.First; h.Before(hours.End); h = h.Add(hour.Length) {
 		starts = append(starts, h)
 	}
-	args["hours"], args["namespaces"] = starts, namespaces
+	args["hours"], args["namespaces"] = starts, f.Namespaces
+	args["controllers"], args["pods"], args["kinds"] = f.Controllers, f.Pods, f.Kinds
 	return args
 }
 
-// SourceNamespaces returns the namespaces in which Subscription versions can select
-// workloads, or nil if that is any namespace.
-func SourceNamespaces(ctx context.Context, db DB, clusterID string, versionIDs []int64) ([]string, error) {
-	namespaces, err := All[string](ctx, db, NewQuery("read the namespaces of the usage sources", sqlFile("source_namespaces"),
+// ReadSourceFilter returns the filter for the usage sources of Subscription versions.
+func ReadSourceFilter(ctx context.Context, db DB, clusterID string, versionIDs []int64) (SourceFilter, error) {
+	return One[SourceFilter](ctx, db, NewQuery("read the usage sources", sqlFile("source_filter"),
 		pgx.StrictNamedArgs{"cluster_id": clusterID, "version_ids": versionIDs}))
-	if slices.Contains(namespaces, "") {
-		return nil, err
-	}
-	return namespaces, err
 }
 
 // ChargedAggregations splits hours into queries that each have the aggregation by which their

@@ -1,5 +1,5 @@
 -- All usage of each namespace by the Subscriptions that select it. Like OpenCost's cost, it counts the larger of usage and request.
-{{inline_sources}}{{allocations_in_namespaces}}
+{{inline_sources}}{{filtered_allocations}}
 SELECT usage.*
   FROM ({{usage_matches}}{{usage_coverage}}
 SELECT shares.*

@@ -1,8 +1,9 @@
--- Like selected_series.sql, but by workload, and limited to @namespaces unless that is NULL.
+-- Like selected_series.sql, but by workload, and limited to a SourceFilter.
 {{custom_sources}}, custom_usage AS NOT MATERIALIZED (
     SELECT *
       FROM custom_usage
-     WHERE @namespaces::text[] IS NULL OR hour = ANY (@hours::timestamptz[]) AND namespace = ANY (@namespaces::text[])
+     WHERE
+{{passes_filter}}
 )
 SELECT subscription AS subscription_index, hour, meter || coalesce('/' || nullif(class, ''), '') AS source,
        namespace, kind AS controller_kind, controller, pod,

@@ -1,5 +1,5 @@
 -- Like inline_usage.sql, but by workload instead of by hour. Its column hour is when the workload first ran.
-{{inline_sources}}{{allocations_in_namespaces}}
+{{inline_sources}}{{filtered_allocations}}
 SELECT usage.*
   FROM ({{usage_matches}}{{usage_coverage}}
 SELECT subscription AS subscription_index, pricebook_id AS book_id, namespace AS "workload.namespace", kind AS "workload.controller_kind",
