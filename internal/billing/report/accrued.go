@@ -4,23 +4,18 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/accrual"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// readAccrued is readAll for the accrued view of a period.
-func (r *entryReader) readAccrued(ctx context.Context, p bill.Period, visit entryVisitor) error {
-	byDay := slices.Contains(r.query.By, bill.ByDay)
-	view := accrual.NewView(p, byDay, r.query.Now)
+// readAccrued is readAll for the accrued view.
+func (r *entryReader) readAccrued(ctx context.Context, visit entryVisitor) error {
+	view := r.accruedView()
 	if !view.From.Before(view.To) {
 		return nil
 	}
@@ -30,7 +25,7 @@ func (r *entryReader) readAccrued(ctx context.Context, p bill.Period, visit entr
 	if err != nil {
 		return err
 	}
-	fees, err := r.readFees(ctx, view.Period)
+	fees, err := r.readFees(ctx)
 	if err != nil {
 		return err
 	}
@@ -48,44 +43,57 @@ func (r *entryReader) readAccrued(ctx context.Context, p bill.Period, visit entr
 		return err
 	}
 	for _, fee := range fees {
-		if err := r.addressed(ctx, visit, func(visit entryVisitor) error { return view.Accrue(fee, visit) }); err != nil {
-			return fmt.Errorf("cannot accrue the fee of Subscription %s/%s: %w", fee.Versions[0].Namespace, fee.Versions[0].Name, err)
+		if err := r.addressed(ctx, visit, func(visit entryVisitor) error { return view.Accrue(&fee.Fee, visit) }); err != nil {
+			return cannotAccrue(&fee.Fee, err)
 		}
 	}
 	return nil
 }
 
-// readFees returns the fees of the selected Subscriptions, by uid.
-func (r *entryReader) readFees(ctx context.Context, p bill.Period) (map[string]*accrual.Fee, error) {
-	type row struct {
-		tick.ActivePeriod
+func (r *entryReader) accruedView() accrual.View {
+	return accrual.NewView(r.period, slices.Contains(r.query.By, bill.ByDay), r.query.Now)
+}
 
-		IDs                  []int64
-		ValidFrom            []time.Time
-		Released             bool
-		Fee                  *v1alpha1.SubscriptionFee
-		FinalEnd, ChargedEnd time.Time
-		Currency             string
-	}
-	fees := map[string]*accrual.Fee{}
-	months, err := r.snapshot.summedMonths(ctx, p)
-	if err != nil {
-		return nil, err
-	}
-	starts := make([]time.Time, len(months))
-	for i, month := range months {
-		starts[i] = month.From
-	}
-	q := r.snapshot.Query("the fees of the Subscriptions", sqlFile("accrual_terms"), pgx.NamedArgs{"uids": r.uids, "from": p.From, "to": p.To, "months": starts})
-	return fees, postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
-		// The charge run cannot charge an invalid fee either, and reports it.
-		if terms, err := objects.FeeTerms(s.Fee); err == nil {
-			fee := &accrual.Fee{Terms: terms, Active: s.ActivePeriod, Currency: s.Currency, ChargedEnd: s.ChargedEnd, FinalEnd: s.FinalEnd, Released: s.Released}
-			for i, id := range s.IDs {
-				fee.Versions = append(fee.Versions, accrual.Version{Version: r.versions[id], From: s.ValidFrom[i]})
-			}
-			fees[fee.Versions[0].UID] = fee
-		}
+func cannotAccrue(fee *accrual.Fee, err error) error {
+	return fmt.Errorf("cannot accrue the fee of Subscription %s/%s: %w", fee.Versions[0].Namespace, fee.Versions[0].Name, err)
+}
+
+// accrueContracts makes the estimate of an accrued view settle the fees as far as they have
+// accrued. Otherwise a shortfall would cover them a second time, and no discount or credit would.
+func (r *entryReader) accrueContracts(ctx context.Context) error {
+	if !r.query.Accrued || r.contracts == nil || !r.withAccounts {
 		return nil
-	})
+	}
+	fees, err := r.readFees(ctx)
+	if err != nil {
+		return err
+	}
+	view := r.accruedView()
+	for i := range r.estimate.months {
+		m := &r.estimate.months[i]
+		if m.Period.From.Before(r.estimate.firstOpen) {
+			continue
+		}
+		lines, err := unsettledFees(view, fees, m.Period)
+		if err != nil {
+			return err
+		}
+		m.Contract = r.contracts.Propose(m.Contract, nil, lines)
+	}
+	return nil
+}
+
+func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bill.Period) (lines []settlement.Line, err error) {
+	for uid, fee := range fees {
+		sums, err := view.Unsettled(&fee.Fee, month)
+		if err != nil {
+			return nil, cannotAccrue(&fee.Fee, err)
+		}
+		for currency, amount := range sums {
+			lines = append(lines, settlement.Line{
+				Kind: statement.Charge, UID: uid, VersionID: fee.newest, Period: month.String(), Meter: meter.Subscription, Currency: currency, Amount: money.Micros(amount),
+			})
+		}
+	}
+	return lines, nil
 }

@@ -91,6 +91,8 @@ type entryReader struct {
 	inAccount    map[accountVersion]*bill.Version
 	estimate     estimate
 
+	fees map[string]*subscriptionFee // See readFees.
+
 	origins *originReader // Nil unless the keys need origins.
 }
 
@@ -137,7 +139,7 @@ func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
 		r.origins, visit = newOriginReader(r), withOrigin(visit, func(bill.Entry) bill.Origin { return bill.Fees })
 	}
 	if visit = r.months.SkipDropped(visit); r.query.Accrued {
-		return r.readAccrued(ctx, r.period, visit)
+		return r.readAccrued(ctx, visit)
 	}
 	if err := r.readMonthly(ctx, visit); err != nil {
 		return err

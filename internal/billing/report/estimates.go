@@ -56,6 +56,9 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) err
 	if err := r.readMonths(ctx, settler); err != nil {
 		return err
 	}
+	if err := r.accrueContracts(ctx); err != nil {
+		return err
+	}
 	if r.estimate.result, err = settlement.Settle(nil, r.estimate.months...); err != nil {
 		return err
 	}

@@ -81,7 +81,9 @@ type Fee struct {
 	Terms    tick.Terms
 	Active   tick.ActivePeriod
 	Versions []Version // Oldest first; at least one.
-	Currency string    // Of the fee periods that are charged after the view.
+
+	// Currency returns the currency that bills the fee period that ends at due.
+	Currency func(due time.Time) string
 
 	// ChargedEnd is the time until which the fee is charged, and FinalEnd that until which its
 	// charges are final. A closing fee that was charged in advance puts both in the future.
@@ -93,18 +95,17 @@ type Fee struct {
 	charges []charge
 }
 
-// A charge says under which version and currency the fee was charged in a span.
+// A charge says under which version the fee was charged in a span.
 type charge struct {
-	at       int64 // Unix seconds of any instant of the span.
-	version  *bill.Version
-	currency string
+	at      int64 // Unix seconds of any instant of the span.
+	version *bill.Version
 }
 
 // Charged records the sum of the fee's charges in one span of the view. Calls must be in the
 // order of the spans.
 func (f *Fee) Charged(e bill.Entry) {
 	if e.Amount != 0 {
-		f.charges = append(f.charges, charge{e.Time.Unix(), e.Version, e.Currency})
+		f.charges = append(f.charges, charge{e.Time.Unix(), e.Version})
 	}
 }
 
@@ -113,6 +114,7 @@ type balance struct {
 	amount, provisional bill.Micros
 	version             *bill.Version
 	currency            string
+	due                 time.Time
 }
 
 // Accrue visits the entries that turn the fee's charges in the view into its accrued amounts.
@@ -147,6 +149,31 @@ func (v View) Accrue(f *Fee, visit Visitor) error {
 	return nil
 }
 
+// Unsettled returns the amounts, by currency, that turn a month's stored charges of the fee into
+// what has accrued of the periods that the month bills: plus the part of the period in progress,
+// minus what was charged in advance. They do not depend on the view's period, and are zero once
+// the month is charged. It can return money.ErrOverflow.
+func (v View) Unsettled(f *Fee, month bill.Period) (bill.Sums, error) {
+	var sums bill.Sums
+	if !month.From.Before(earlier(v.end, f.ChargedEnd)) {
+		return sums, nil
+	}
+	fee, now := f.Terms.Apply(f.Active), earlier(month.To, v.end)
+	b, err := v.balance(f, fee, now)
+	if err == nil && b.amount != 0 && !b.due.After(month.To) {
+		err = sums.Add(b.currency, b.amount)
+	}
+	if end := earlier(month.To, f.ChargedEnd); err == nil && now.Before(end) {
+		advance, err := fee.Amount(now, end)
+		if err != nil || advance == 0 {
+			return sums, err
+		}
+		err = sums.Add(f.Currency(fee.Boundary(fee.Ticks(now)+1)), -bill.Micros(advance))
+		return sums, err
+	}
+	return sums, err
+}
+
 // change returns closing minus opening, in one part if both belong to the same group.
 func change(opening, closing balance) [2]balance {
 	opening.amount, opening.provisional = -opening.amount, -opening.provisional
@@ -162,18 +189,18 @@ func (v View) balance(f *Fee, fee tick.Fee, t time.Time) (balance, error) {
 	if err != nil || amount == 0 || f.Released && due.After(f.ChargedEnd) {
 		return balance{}, err
 	}
-	b := balance{amount: bill.Micros(amount)}
+	b := balance{amount: bill.Micros(amount), currency: f.Currency(due), due: due}
 	if due.After(f.FinalEnd) {
 		b.provisional = b.amount
 	}
-	b.version, b.currency = f.owner(due, v.after(due.Add(-time.Second)))
+	b.version = f.owner(due, v.after(due.Add(-time.Second)))
 	return b, nil
 }
 
-// owner returns the version and currency under which the fee period that ends at due is
+// owner returns the version under which the fee period that ends at due is
 // charged, so that the labels of a bill and of its accrued view agree. The first of spans, if
 // there is one, has that charge.
-func (f *Fee) owner(due time.Time, spans []bill.Period) (version *bill.Version, currency string) {
+func (f *Fee) owner(due time.Time, spans []bill.Period) (version *bill.Version) {
 	var charges []charge
 	if len(spans) > 0 {
 		index := func(t time.Time) int {
@@ -186,13 +213,11 @@ func (f *Fee) owner(due time.Time, spans []bill.Period) (version *bill.Version, 
 		if version != nil && !v.From.Before(due) {
 			break
 		}
-		if len(charges) == 0 {
-			version, currency = v.Version, f.Currency
-		} else if i := slices.IndexFunc(charges, func(c charge) bool { return c.version == v.Version }); i >= 0 {
-			version, currency = v.Version, charges[i].currency
+		if len(charges) == 0 || slices.ContainsFunc(charges, func(c charge) bool { return c.version == v.Version }) {
+			version = v.Version
 		}
 	}
-	return version, currency
+	return version
 }
 
 func earlier(a, b time.Time) time.Time {

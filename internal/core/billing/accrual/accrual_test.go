@@ -44,6 +44,7 @@ func accrued(t *testing.T, v View, f Fee) map[string]bill.Micros {
 		}
 		return nil
 	}
+	f.Currency = func(time.Time) string { return "" }
 	if f.Versions == nil {
 		f.Versions = []Version{{Version: &bill.Version{}}}
 	}

@@ -1,0 +1,230 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/accrual"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
+)
+
+// A subscriptionFee is a fee with the id of its Subscription's newest version.
+type subscriptionFee struct {
+	accrual.Fee
+
+	newest int64
+}
+
+// A feeSum is a row of fee_sums.sql.
+type feeSum struct {
+	UID, Currency   string
+	Month           time.Time
+	Final, HasTicks bool
+	Hours           pgtype.Bits
+}
+
+// has reports whether the sum includes the hour of t.
+func (s *feeSum) has(t time.Time) bool {
+	i := int(t.Sub(s.Month) / hour.Length)
+	return !t.Before(s.Month) && i < int(s.Hours.Len) && s.Hours.Bytes[i/8]&(0x80>>(i%8)) != 0
+}
+
+func (s *feeSum) lastHour() time.Time {
+	for i, b := range slices.Backward(s.Hours.Bytes) {
+		if b != 0 {
+			return s.Month.Add(time.Duration(8*i+7-bits.TrailingZeros8(b)) * hour.Length)
+		}
+	}
+	return s.Month
+}
+
+// feeSums are the sums of one fee, ordered by their last hour.
+type feeSums []feeSum
+
+// currency returns that of the charge that is due at a time or, if there is none yet, of the latest.
+func (all feeSums) currency(due time.Time) string {
+	if i := slices.IndexFunc(all, func(s feeSum) bool { return s.has(due.Add(-time.Second)) }); i >= 0 {
+		return all[i].Currency
+	}
+	if len(all) == 0 {
+		return bill.UnknownCurrency
+	}
+	return all[len(all)-1].Currency
+}
+
+// readFees returns, by uid, the selected fees that can accrue in the query's period or in the
+// months of its estimate. It reads them once. The tables are joined here, because a join can
+// take a remote scan for each Subscription on a hub.
+func (r *entryReader) readFees(ctx context.Context) (map[string]*subscriptionFee, error) {
+	if r.fees != nil {
+		return r.fees, nil
+	}
+	since := r.query.Period.From
+	for i := range r.estimate.months {
+		if from := r.estimate.months[i].Period.From; from.Before(since) && !from.Before(r.estimate.firstOpen) {
+			since = from
+		}
+	}
+	sums, err := r.readFeeSums(ctx, since)
+	if err != nil {
+		return nil, err
+	}
+	if r.fees, err = r.readFeeTerms(ctx, sums); err != nil || len(r.fees) == 0 {
+		return r.fees, err
+	}
+	return r.fees, r.readFeeProgress(ctx, sums)
+}
+
+// readFeeSums returns the sums from a month on, by uid.
+func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[string]feeSums, error) {
+	closed, err := r.snapshot.closes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	sums := map[string]feeSums{}
+	q := r.snapshot.Query("the sums of the fees", sqlFile("fee_sums"), pgx.NamedArgs{"uids": r.uids, "since": since})
+	err = postgres.Each(ctx, r.snapshot.Tx, q, func(row *feeSum) error {
+		s := *row
+		if s.Hours.Bytes = slices.Clone(s.Hours.Bytes); s.Currency == "" || s.Currency == bill.UnknownCurrency {
+			s.Currency = cmp.Or(closed.covering(bill.MonthOf(s.Month)).AssumedCurrency, bill.UnknownCurrency)
+		}
+		sums[s.UID] = append(sums[s.UID], s)
+		return nil
+	})
+	for _, own := range sums {
+		slices.SortFunc(own, func(a, b feeSum) int { return a.lastHour().Compare(b.lastHour()) })
+	}
+	return sums, err
+}
+
+// An offeringRef names an Offering. An empty UID stands for the newest of that name.
+type offeringRef struct{ Namespace, Name, UID string }
+
+// An offeringFee is a valid fee. Its currency is empty if the PriceBook decides.
+type offeringFee struct {
+	terms    tick.Terms
+	currency string
+}
+
+// offeringFees returns the fee of each Offering's newest version, or nil if it has none.
+func (s *Snapshot) offeringFees(ctx context.Context) (map[offeringRef]*offeringFee, error) {
+	type row struct {
+		Namespace, Name, UID, Currency string
+		Fee                            *v1alpha1.SubscriptionFee
+	}
+	fees := map[offeringRef]*offeringFee{}
+	return fees, postgres.Each(ctx, s.Tx, s.Query("the fees of the Offerings", sqlFile("offering_fees"), nil), func(o *row) error {
+		var fee *offeringFee
+		if o.Fee != nil {
+			// The charge run cannot charge an invalid fee either, and reports it.
+			if terms, err := objects.FeeTerms(o.Fee); err == nil {
+				fee = &offeringFee{terms, o.Currency}
+			}
+		}
+		fees[offeringRef{o.Namespace, o.Name, o.UID}], fees[offeringRef{o.Namespace, o.Name, ""}] = fee, fee
+		return nil
+	})
+}
+
+// readFeeTerms returns the fees without their progress. It omits released Subscriptions without sums.
+func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums) (map[string]*subscriptionFee, error) {
+	type row struct {
+		tick.ActivePeriod
+
+		IDs                  []int64
+		ValidFrom            []time.Time
+		Released             bool
+		Namespace, Name, UID string // Of the Offering.
+	}
+	offerings, err := r.snapshot.offeringFees(ctx)
+	if err != nil {
+		return nil, err
+	}
+	fees := map[string]*subscriptionFee{}
+	q := r.snapshot.Query("the fees of the Subscriptions", sqlFile("accrual_terms"), pgx.NamedArgs{"uids": r.uids})
+	return fees, postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
+		newest := s.IDs[len(s.IDs)-1]
+		if r.versions[newest] == nil {
+			return missingVersion(newest)
+		}
+		uid, offered := r.versions[newest].UID, offerings[offeringRef{s.Namespace, s.Name, s.UID}]
+		if offered == nil || s.ActivatedAt.IsZero() || s.Released && sums[uid] == nil {
+			return nil
+		}
+		fee := accrual.Fee{Terms: offered.terms, Active: s.ActivePeriod, Released: s.Released, Currency: sums[uid].currency}
+		if offered.currency != "" {
+			fee.Currency = func(time.Time) string { return offered.currency }
+		}
+		for i, id := range s.IDs {
+			fee.Versions = append(fee.Versions, accrual.Version{Version: r.versions[id], From: s.ValidFrom[i]})
+		}
+		fees[uid] = &subscriptionFee{Fee: fee, newest: newest}
+		return nil
+	})
+}
+
+// A feeHour is an hour of a Subscription.
+type feeHour struct {
+	UID  string
+	Hour time.Time
+}
+
+// readFeeProgress sets how far each fee is charged, and final.
+func (r *entryReader) readFeeProgress(ctx context.Context, sums map[string]feeSums) error {
+	q := r.snapshot.Query("the watermarks", sqlFile("fee_watermarks"), pgx.NamedArgs{"uids": r.uids})
+	err := postgres.Each(ctx, r.snapshot.Tx, q, func(w *feeHour) error {
+		if fee := r.fees[w.UID]; fee != nil {
+			fee.FinalEnd, fee.ChargedEnd = w.Hour.Add(hour.Length), w.Hour.Add(hour.Length)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	mayTick := map[string]time.Time{}
+	for uid, fee := range r.fees {
+		if len(sums[uid]) == 0 {
+			continue
+		}
+		latest := &sums[uid][len(sums[uid])-1]
+		switch start := latest.lastHour(); {
+		case start.Before(fee.FinalEnd):
+		case latest.Final: // After the watermark, this is a closing fee.
+			fee.FinalEnd, fee.ChargedEnd = start.Add(hour.Length), start.Add(hour.Length)
+		default: // Unless it has ticks, this is the hour in progress.
+			if fee.ChargedEnd = start; latest.HasTicks {
+				mayTick[uid] = start.UTC()
+			}
+		}
+	}
+	return r.readLastTicks(ctx, mayTick)
+}
+
+// readLastTicks counts each fee's last hour as charged if it has ticks. A sum does not say which
+// of its hours have them.
+func (r *entryReader) readLastTicks(ctx context.Context, last map[string]time.Time) error {
+	if len(last) == 0 {
+		return nil
+	}
+	q := r.snapshot.Query("the latest fees", sqlFile("ticked_hours"), pgx.NamedArgs{
+		"uids": slices.Sorted(maps.Keys(last)), "hours": slices.Compact(slices.SortedFunc(maps.Values(last), time.Time.Compare)),
+	})
+	return postgres.Each(ctx, r.snapshot.Tx, q, func(h *feeHour) error {
+		if h.Hour.Equal(last[h.UID]) {
+			r.fees[h.UID].ChargedEnd = h.Hour.Add(hour.Length)
+		}
+		return nil
+	})
+}
