@@ -1,10 +1,10 @@
 package postgres_test
 
 import (
+	"embed"
 	"fmt"
 	"iter"
 	"math/big"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -91,16 +91,8 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 	}
 	must(postgres.StageUsage(t.Context(), conn, billingCluster, metered))
 	must(pgx.BeginFunc(t.Context(), conn, func(tx pgx.Tx) error {
-		matches, err := os.ReadFile("sql/usage_matches.sql")
-		must(err)
-		rules, err := os.ReadFile("sql/match_sources.sql")
-		must(err)
-		matches = []byte(strings.Replace(string(matches), "{{match_sources}}", string(rules), 1))
-		coverage, err := os.ReadFile("sql/usage_coverage.sql")
-		must(err)
-		text, err := os.ReadFile("sql/usage.sql")
-		must(err)
-		rows, err := tx.Query(t.Context(), "EXPLAIN "+string(matches)+string(coverage)+string(text), pgx.StrictNamedArgs{
+		sql := postgres.LoadSQL(embed.FS{}) // It falls back to the files of the package.
+		rows, err := tx.Query(t.Context(), "EXPLAIN "+sql("usage_matches")+sql("usage_coverage")+sql("usage"), pgx.StrictNamedArgs{
 			"cluster_id": billingCluster, "aggregation": aggregation, "first_hour": hours.First, "end_hour": hours.End,
 			"count_first": hours.First, "count_end": hours.End, "by_namespace": false,
 		})
