@@ -14,7 +14,9 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/cli/billing"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -91,7 +93,7 @@ func load(t *testing.T, name string) *billingtest.DB {
 	return db
 }
 
-// unusual adds markup, amounts that are hard to format and idle cost to the database of a
+// unusual adds markup, amounts that are hard to format, and costs to the database of a
 // real run, which has the allocations behind its charges.
 func unusual(t *testing.T) *billingtest.DB {
 	t.Helper()
@@ -113,6 +115,10 @@ func unusual(t *testing.T) *billingtest.DB {
 		billingtest.Charge{Hour: hour, Meter: "gpuHour", Micros: 1_000_000, Quantity: "30"})
 	db.Measured(hour, "gpuHour", "100")
 	db.Idle(hour, "gpuHour", 10_000_000, "EUR")
+	costs := cost.Hour{Amounts: map[string]map[meter.Name]money.Micros{"shop": {meter.CPUHour: 30_000_000, cost.LoadBalancers: 500_000}}, Whole: true}
+	if err := postgres.StoreCosts(t.Context(), db.Pool, postgres.Scope{ClusterID: billingtest.Cluster, Aggregation: db.Store.Aggregation}, billingtest.At("2027-01-15T10"), "EUR", costs); err != nil {
+		t.Fatal(err)
+	}
 	return db
 }
 

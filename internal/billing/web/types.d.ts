@@ -99,6 +99,26 @@ interface Diff extends Change {
   periods?: { before: Interval; after: Interval };
 }
 
+/** Null is unknown, and an empty Sums is zero. */
+interface MarginFigures {
+  revenue: Sums;
+  cost: Sums | null;
+  unbilled: Sums | null;
+  idle: Sums | null;
+  margin: Sums | null;
+  marginPercent?: string;
+  hours: number;
+  hoursWithoutCost: number;
+  hoursWithoutIdle: number;
+}
+
+interface Margins {
+  total: MarginFigures;
+  items: (MarginFigures & { keys: Keys })[];
+  provisional: Sums;
+  gaps: (Interval & { message: string })[];
+}
+
 interface StatementList {
   statements: Statement[];
   lastClosed: string | null;

@@ -136,7 +136,7 @@ test('finance sees both tenants, also after following the link of one', async (t
   await sees(page, GLOBEX, BOTH);
   await page.goto(PAGE);
   await sees(page, BOTH);
-  assert.equal(new URL(page.url()).search, '');
+  assert.deepEqual([new URL(page.url()).search, await page.locator('#tab-margin').count()], ['', 0]);
   assert.deepEqual(await exported(page), [ACME, GLOBEX]);
 });
 

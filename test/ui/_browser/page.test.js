@@ -12,6 +12,7 @@ const VIEWS = {
   trend: 'view=trend',
   accounts: 'view=accounts',
   workloads: 'view=workloads',
+  margin: 'view=margin',
   running: 'view=change',
   tree: 'view=tree&expand=all',
   groups: 'view=groups&by=subscription&where.tenant=payments',
@@ -122,7 +123,7 @@ test('a namespace has its own page', async (t) => {
   assert.deepEqual(columns(await read(page, '.card:has(h2:text-is("Statements")) tbody tr'), 1, 3), columns(await tenants.table('statements -n payments'), 0, -1));
   await follow(page, '#tab-trend');
   assert.equal((await read(page))[0][2], billed);
-  assert.equal(await page.locator('#tab-accounts').count(), 0);
+  assert.equal(await page.locator('#tab-margin, #tab-accounts').count(), 0);
   await follow(page, '#scope a');
   assert.equal(await page.innerText('h1'), 'Overview');
 });
@@ -193,6 +194,7 @@ test('a click on a figure leads to the parts that add up to it', async (t) => {
 
 test('downloads equal the files of the plugin', async (t) => {
   const page = await open(t, `${unusualUI}#view=downloads&period=2027-01`);
+  await page.locator('.heading .badge').waitFor();
   assert.equal(String(await download(page, 'Download CSV')), String(await unusual.bytes('bill --period 2027-01 -o csv')));
   assert.deepEqual(await download(page, 'Download FOCUS Parquet'), await unusual.bytes('export --period 2027-01 --format parquet'));
   await navigate(page, () => page.getByLabel('Version').selectOption('1.4'));
@@ -213,8 +215,8 @@ test('downloads equal the files of the plugin', async (t) => {
   }
 });
 
-test('workloads equal those of the plugin', async (t) => {
-  const page = await open(t, `${unusualUI}#view=workloads&period=2027-01&ns=acme`);
+test('workloads and margins equal those of the plugin', async (t) => {
+  const page = await open(t, `${unusualUI}#view=workloads&period=2027-01&ns=acme`, /status of 403/);
   const workloads = await unusual.table('bill -n acme --period 2027-01 --by workload');
   const shown = (await read(page, 'tbody tr')).map((row) => [row[0].replace(/^(\S+) in ([^/]+)/, '$2/$1').replace(/^[A-Z][^/]*$/, (name) => `(${name.toLowerCase()})`), row.at(-1)]);
   assert.deepEqual(shown.sort(), columns(workloads.slice(0, -1), 0, 1));
@@ -228,6 +230,16 @@ test('workloads equal those of the plugin', async (t) => {
   assert.equal(amount, (await unusual.table('bill --period 2027-01 --by usage-namespace')).find((row) => row[0] === name)?.[1]);
   await follow(page, 'tbody a');
   assert.equal(total(await read(page)), amount);
+
+  await follow(page, '#tab-margin');
+  const [figures, margins] = [await tiles(page), await unusual.table('margin --period 2027-01')];
+  assert.deepEqual([figures.Revenue, figures['Cost of workloads']], [total(await unusual.table('bill --period 2027-01')), '30.50 EUR']);
+  assert.equal(`at most ${figures.Margin}`, total(margins, 5));
+  assert.match(await page.innerText('main'), /at most[^]*Costs are incomplete[^]*Load balancers/);
+
+  await page.route('**/margins?*', (route) => route.fulfill({ status: 403 }));
+  await page.click('#refresh');
+  await page.locator('#tab-margin').waitFor({ state: 'detached' });
 });
 
 test('markup stays text, and amounts stay exact', async (t) => {
@@ -440,7 +452,7 @@ test('printing shows all rows and no controls', async (t) => {
 if (variable('SCREENSHOTS')) {
   const urls = Object.entries(VIEWS).map(([name, state]) => [name, `${tenantsUI}#${state}`]);
   urls.push(['meters', `${customUI}#period=2027-01`], ['classes', `${customUI}#view=explain&period=2027-01&subscription=acme/web&meter=storage`]);
-  urls.push(['usage', `${unusualUI}#view=workloads&period=2027-01`]);
+  urls.push(['usage', `${unusualUI}#view=workloads&period=2027-01`], ['costs', `${unusualUI}#view=margin&period=2027-01`]);
   for (const [name, url] of [...urls, ['hour', `${unusualUI}#view=explain&subscription=acme/acme-web&period=2027-01-15T10`]]) {
     test(`screenshots of ${name}`, async (t) => {
       const page = await open(t, url);

@@ -1,7 +1,7 @@
 // Requests reports from kubectl finops ui. URLs are relative, so they carry its token.
 
 import { addMeters, capitalized } from './names.js';
-import { DAY, MONTH, rangeOf } from './periods.js';
+import { DAY, HOUR, MONTH, rangeOf } from './periods.js';
 import { send, withScope } from './scope.js';
 
 const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
@@ -95,6 +95,11 @@ function noteClosed({ lastClosed, months = [], to, closed: isClosed }) {
   closed.onChange();
 }
 
+/** Updates closed from the bill of one hour. The view's own report shows any error. @param {string} month */
+export function askIfClosed(month) {
+  if (month > closed.through && month < context.now.slice(0, MONTH)) report('bills', { period: `${month}-01T01`, by: 'cluster' }).catch(() => {});
+}
+
 /** @param {string} period */
 export const isCurrentMonth = (period) => period === context.now.slice(0, MONTH);
 
@@ -134,6 +139,14 @@ export const getStatements = (query) => report('statements', query);
 
 /** @type {(query: Query) => Promise<string>} */
 export const getExportText = (query) => report('exports', query);
+
+/** @type {(query: Query) => Promise<Margins>} */
+export const getMargins = (query) => report('margins', query);
+
+/** Reports whether the caller may read margins, by requesting those of one hour. */
+export const mayReadMargins = async () =>
+  !context.namespaces && !context.account &&
+  request(`${PREFIX}/margins?period=${context.now.slice(0, HOUR)}`, (response) => response.json()).then(() => true, (error) => ![403, 404].includes(error.status));
 
 /** Reads a whole file, so that a truncated one is never saved. @param {'exports' | 'statements'} resource @param {Query} query */
 export const getFile = (resource, query) => request(url(resource, query), (response) => response.blob());

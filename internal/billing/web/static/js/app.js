@@ -1,6 +1,6 @@
 // Draws the header and the view that the URL selects.
 
-import { accounts, cancelReports, closed, context, refresh } from './api.js';
+import { accounts, askIfClosed, cancelReports, closed, context, mayReadMargins, refresh } from './api.js';
 import { destroyCharts, restyleCharts } from './chart.js';
 import { fill, h, keepFocus } from './dom.js';
 import { account, amended, link, month, namespace, pageLink, param, period, span } from './location.js';
@@ -11,6 +11,7 @@ import { changeView } from './views/change.js';
 import { downloadsView } from './views/downloads.js';
 import { explainView } from './views/explain.js';
 import { groupsView } from './views/groups.js';
+import { marginView } from './views/margin.js';
 import { overviewView } from './views/overview.js';
 import { settlementView } from './views/settlement.js';
 import { statementView, statementsView } from './views/statements.js';
@@ -19,6 +20,7 @@ import { trendView } from './views/trend.js';
 import { workloadsView } from './views/workloads.js';
 import { badge, failure } from './widgets.js';
 
+let showsMargins = false;
 const isLimited = () => !!(account() || namespace());
 
 /**
@@ -37,11 +39,15 @@ const VIEWS = new Map([
   ['settlement', { draw: settlementView, tab: 'Contract', when: () => !!account() }],
   ['statements', { draw: statementsView, tab: 'Statements' }],
   ['downloads', { draw: downloadsView, tab: 'Downloads' }],
+  ['margin', { draw: marginView, tab: 'Margin', when: () => showsMargins && !isLimited() }],
   ['explain', { draw: explainView, under: 'tree' }],
   ['statement', { draw: statementView, under: 'statements' }],
 ]);
 
-const RANGE_VIEWS = ['overview', 'accounts', 'tree', 'groups', 'workloads', 'change'];
+const RANGE_VIEWS = ['overview', 'accounts', 'tree', 'groups', 'workloads', 'change', 'margin'];
+
+/** Their reports do not say whether a month is closed. */
+const UNMARKED_VIEWS = ['change', 'settlement', 'downloads', 'margin'];
 
 const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const [main, months, theme] = [byId('main'), /** @type {HTMLSelectElement} */ (byId('month')), /** @type {HTMLSelectElement} */ (byId('theme'))];
@@ -89,6 +95,7 @@ function draw() {
   const [text, mark] = [subtitle ?? periodName(month()), badge('Closed', 'good')];
   markClosed = () => { mark.hidden = month() > closed.through; };
   markClosed();
+  if (UNMARKED_VIEWS.includes(viewName())) askIfClosed(month());
   document.title = `${title} · ${text} · FinOps`;
   fill(main,
     h('div', { class: 'row spread heading' },
@@ -106,6 +113,11 @@ async function reload() {
   try {
     await refresh();
     keepFocus(draw);
+    mayReadMargins().then((allowed) => {
+      if (allowed === showsMargins) return;
+      showsMargins = allowed;
+      if (isPeriod(period())) keepFocus(drawTabs);
+    });
   } catch (error) {
     fill(main, failure(error, reload));
   }

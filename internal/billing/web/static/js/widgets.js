@@ -76,7 +76,7 @@ export const select = (label, name, selected, options, change = (value) => go({ 
       options.map(([value, text]) => h('option', { value, selected: value === selected }, text ?? value))));
 
 /** Returns the list that selects when amounts count. */
-export const basisPicker = () => select('Amounts', 'basis', isAccrued() ? 'accrued' : 'billed', [['billed', 'As billed'], ['accrued', 'Accrued']]);
+export const basisPicker = (accrued = isAccrued()) => select('Amounts', 'basis', accrued ? 'accrued' : 'billed', [['billed', 'As billed'], ['accrued', 'Accrued']]);
 
 export const ACCRUAL = 'Fees are spread over the days that they pay for, and adjustments over their month.';
 

@@ -10,7 +10,7 @@ import { minus, sum } from '../money.js';
 import { keyName } from '../names.js';
 import { addMonths, daysOf, periodName } from '../periods.js';
 import { table } from '../table.js';
-import { ACCRUAL, badge, card, deferred, download, empty, notice, select } from '../widgets.js';
+import { ACCRUAL, badge, basisPicker, card, deferred, download, empty, notice, select } from '../widgets.js';
 
 const STACKS = ['meter', 'account', 'tenant', 'namespace', 'subscription', 'offering'];
 
@@ -56,7 +56,7 @@ export function trendView() {
     controls: [
       select('Months', 'months', String(months), [['12'], ['24']]),
       select('Stack by', 'stack', key, STACKS.map((key) => [key, keyName(key)])),
-      select('Amounts', 'basis', accrued ? 'accrued' : 'billed', [['billed', 'As billed'], ['accrued', 'Accrued']]),
+      basisPicker(accrued),
     ],
     body: deferred(() => report(month(), months, key, accrued)),
   };
