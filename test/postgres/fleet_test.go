@@ -271,8 +271,12 @@ func TestFleet(t *testing.T) {
 	})
 
 	t.Run("a missing part is an error", func(t *testing.T) {
+		const january = "bill --fleet=eu-1,us-1 --period 2027-01"
+		retained := run(0, january)
 		euDB.Exec("DROP TABLE " + query(t, eu.db.DSN, "SELECT tableoid::regclass FROM subscription_charges ORDER BY window_start LIMIT 1"))
-		wantText(t, "eu-1: 2027-01", run(3, "bill --fleet=eu-1,us-1 --period 2027-01"))
+		wantText(t, retained, run(0, january)) // From the sums.
+		euDB.Exec("DELETE FROM stored_charge_sums WHERE month = '2027-01-01Z'")
+		wantText(t, "eu-1: 2027-01", run(3, january))
 
 		euDB.Exec("UPDATE finops_schema_migrations SET version = version + 1")
 		wantText(t, "use the same release", run(1, "bill --fleet"))
