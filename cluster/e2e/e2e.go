@@ -22,6 +22,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/delivery"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
 	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
@@ -299,6 +300,14 @@ func (r *run) installAndRun(ctx context.Context, s testCase, fix fixture, plane 
 	more, err := fix.variables(ctx, r.Root, out)
 	if err != nil {
 		return err
+	}
+	if fix.Delivery {
+		servers, err := delivery.Start(ctx, inst.Product.Logs, out)
+		if err != nil {
+			return err
+		}
+		defer servers.Stop()
+		more = append(more, servers.Variables...)
 	}
 	api, stopAPI, err := fix.startBillingAPI(ctx, inst.Product, "")
 	defer stopAPI()

@@ -53,12 +53,12 @@ func runsByDefault(environment string, s testCase, fix fixture) bool {
 func canRun(environment string, fix fixture) bool {
 	switch environment {
 	case OnNamed:
-		return !fix.Crossplane && !fix.Prometheus && fix.Catalog == "" && fix.ExclusiveReason == ""
+		return !fix.Crossplane && !fix.Prometheus && !fix.Delivery && fix.Catalog == "" && fix.ExclusiveReason == ""
 	case OnNode:
 		if fix.Crossplane {
 			return fix.Pods != ""
 		}
-		return fix.Catalog == ""
+		return fix.Catalog == "" && !fix.Delivery // Its servers listen on loopback.
 	default:
 		return fix.Pods != onlyAsPods
 	}
@@ -96,7 +96,7 @@ func (r *run) choose() ([]testCase, error) {
 		case r.On == OnNamed && fix.Prometheus:
 			_, _ = fmt.Fprintf(&left, "\n  %s: it needs the harness's Prometheus", s)
 		case !canRun(r.On, fix):
-			_, _ = fmt.Fprintf(&left, "\n  %s: see \"catalog\", \"crossplane\" and \"pods\" in its %s", s, filepath.Base(fix.file))
+			_, _ = fmt.Fprintf(&left, "\n  %s: see \"catalog\", \"crossplane\", \"delivery\" and \"pods\" in its %s", s, filepath.Base(fix.file))
 		}
 	}
 	switch {

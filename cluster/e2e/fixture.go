@@ -64,6 +64,9 @@ type fixture struct {
 	// Prometheus starts an empty Prometheus for custom meters.
 	Prometheus bool `json:"prometheus"`
 
+	// Delivery starts a bucket and mail servers for statements.
+	Delivery bool `json:"delivery"`
+
 	// ExclusiveReason, if set, explains why the test case needs a dedicated cluster.
 	ExclusiveReason string `json:"own"`
 
@@ -146,6 +149,8 @@ func (fix *fixture) decode(text []byte) error {
 		return errors.New(`"billingAPI" cannot be combined with "crossplane" or "catalog": "only"`)
 	case fix.Prometheus && fix.Catalog == catalogOnly:
 		return errors.New(`"prometheus" cannot be combined with "catalog": "only"`)
+	case fix.Delivery && (fix.Crossplane || fix.Catalog != ""):
+		return errors.New(`"delivery" cannot be combined with "crossplane" or "catalog"`)
 	case fix.Catalog == catalogOnly && fix.Crossplane:
 		return fmt.Errorf(`"crossplane" requires "catalog": %q`, catalogWithBilling)
 	case len(fix.CatalogFlags) > 0 && (fix.Catalog == "" || fix.Pods != ""):

@@ -48,8 +48,13 @@ type variable struct {
 	Name, Value string
 	ValueFrom   *struct {
 		FieldRef     *struct{ FieldPath string }
-		SecretKeyRef *struct{ Name, Key string }
+		SecretKeyRef *secretKey
 	}
+}
+
+type secretKey struct {
+	Name, Key string
+	Optional  bool
 }
 
 // Usage is the resource usage of one collector run.
@@ -110,7 +115,7 @@ func (p *Product) environment(ctx context.Context, namespace, account string, va
 		switch {
 		case v.ValueFrom == nil:
 		case v.ValueFrom.SecretKeyRef != nil:
-			if value, err = p.secret(ctx, namespace, v.ValueFrom.SecretKeyRef.Name, v.ValueFrom.SecretKeyRef.Key); err != nil {
+			if value, err = p.secret(ctx, namespace, *v.ValueFrom.SecretKeyRef); err != nil {
 				return nil, err
 			}
 		default:
@@ -127,14 +132,17 @@ func (p *Product) environment(ctx context.Context, namespace, account string, va
 	return env, nil
 }
 
-func (p *Product) secret(ctx context.Context, namespace, name, key string) (string, error) {
+func (p *Product) secret(ctx context.Context, namespace string, ref secretKey) (string, error) {
 	var secret struct{ Data map[string]string }
-	if err := p.Kubectl.Get(ctx, &secret, "secret", name, "--namespace="+namespace); err != nil {
+	if err := p.Kubectl.Get(ctx, &secret, "secret", ref.Name, "--namespace="+namespace); err != nil {
+		if ref.Optional && strings.Contains(err.Error(), "(NotFound)") {
+			return "", nil
+		}
 		return "", err
 	}
-	value, err := base64.StdEncoding.DecodeString(secret.Data[key])
-	if err != nil || len(value) == 0 {
-		return "", errors.Join(fmt.Errorf("secret %q has no value for key %q", name, key), err)
+	value, err := base64.StdEncoding.DecodeString(secret.Data[ref.Key])
+	if err != nil || len(value) == 0 && !ref.Optional {
+		return "", errors.Join(fmt.Errorf("secret %q has no value for key %q", ref.Name, ref.Key), err)
 	}
 	return string(value), nil
 }

@@ -60,13 +60,10 @@ func NextHour(ctx context.Context, p Mover, kubectl Kubectl) (time.Time, []strin
 	return hour, ran, nil
 }
 
-// inOrder sorts charge jobs after the others, then by name.
+// inOrder sorts by name, but charge jobs follow the collectors and precede the close.
 func inOrder(jobs []costJob) []costJob {
 	rank := func(j costJob) int {
-		if j.Spec.Type != chargeType {
-			return 0
-		}
-		return 1
+		return slices.Index([]string{chargeType, "MonthClose"}, j.Spec.Type)
 	}
 	return slices.SortedFunc(slices.Values(jobs), func(a, b costJob) int {
 		if by := rank(a) - rank(b); by != 0 {

@@ -30,10 +30,12 @@ var prebuilts = map[string]prebuilt{
 	"helm":            {programs: []string{"helm"}, conda: []string{"kubernetes-helm==3.19.0"}},
 	"helm-4":          {programs: []string{"helm"}, conda: []string{"kubernetes-helm==4.2.0"}},
 	"kubernetes-1.30": {programs: ControlPlane, conda: []string{"kubernetes-server==1.30.3", "kubernetes-client==1.30.3", "etcd==3.4.16"}},
+	"mailpit":         {programs: []string{"mailpit"}, conda: []string{"mailpit==1.29.5"}},
 	"oauth2-proxy":    {programs: []string{"oauth2-proxy"}, conda: []string{"oauth2-proxy==7.15.1"}},
 	"pgbouncer":       {programs: []string{"pgbouncer"}, debian: []string{"pgbouncer"}},
 	"prometheus":      {programs: []string{"prometheus"}, debian: []string{"prometheus"}},
 	"promtool":        {programs: []string{"promtool"}, debian: []string{"prometheus"}},
+	"seaweedfs":       {programs: []string{"weed"}, conda: []string{"seaweedfs==4.18"}},
 	"testsolv":        {programs: []string{"testsolv"}, debian: []string{"libsolv-tools"}},
 }
 
