@@ -44,6 +44,8 @@ var billingRows = map[string]record{
 		"hour": november, "whole": true, "aggregation": "namespace", "kind": "cpuHour", "currency": "EUR", "namespaces": []string{"a"}, "amounts_micros": []int{1},
 	},
 	"idle_pools":              {"period": november, "meter": "cpuHour", "currency": "EUR", "idle_micros": 1, "measured": 1, "billed": 1},
+	"month_close_progress":    {"first_month": november, "queued_until": november, "costjob_uid": uid},
+	"deliveries":              {"period": november, "channel": "mail", "number": "default-000001"},
 	"subscription_namespaces": {"subscription_uid": uid, "namespace_uid": uid},
 	"controller_rules": {
 		"updated_at": november, "enforce_allow_override": true, "detect_parent_cycles": true, "target_same_namespace_only": true,
@@ -59,7 +61,13 @@ var billingViolations = map[string][]violation{
 		{"", "reratings", record{"cluster_id": ""}},
 		{"", "subscription_namespaces", record{"cluster_id": ""}},
 		{"", "controller_rules", record{"cluster_id": ""}},
+		{"", "month_close_progress", record{"cluster_id": ""}},
 	},
+	"delivery_names_its_close": {{"", "deliveries", record{"period": december}}},
+	"channel_is_known":         {{"", "deliveries", record{"channel": "fax"}}},
+	"delivery_state_is_known":  {{"", "deliveries", record{"state": "lost"}}},
+	"export_is_not_mailed":     {{"It has every account's charges.", "deliveries", record{"number": ""}}},
+	"delivered_has_evidence":   {{"", "deliveries", record{"state": "delivered"}}},
 	"period_is_a_month": {
 		{"Months are aligned in UTC.", "billing_periods", record{"period": "2026-11-01T00:00:00+01:00"}},
 		{"", "adjustments", record{"billing_period": "2026-12-02T00:00:00Z"}},

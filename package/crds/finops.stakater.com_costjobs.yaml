@@ -127,6 +127,287 @@ spec:
                 x-kubernetes-validations:
                 - message: must be a Go duration such as 90s, 1h or 24h
                   rule: duration(self) == duration(self)
+              monthClose:
+                description: MonthClose configures the type MonthClose.
+                properties:
+                  delivery:
+                    description: Delivery lists the destinations of the months that
+                      are closed from now on.
+                    properties:
+                      mail:
+                        description: Mail sends each account its own statements.
+                        properties:
+                          caSecret:
+                            description: CASecret has the key ca.crt, whose certificates
+                              replace the system's.
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                          credentialsSecret:
+                            description: CredentialsSecret has the keys username and
+                              password. If omitted, there is no login.
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                          fallbackTo:
+                            description: |-
+                              FallbackTo receives the statements that have no other recipient. If omitted, their
+                              delivery fails.
+                            items:
+                              description: An EmailAddress is a mail address without
+                                a display name.
+                              maxLength: 254
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be one mail address, such as billing@acme.example
+                                rule: self.matches('^[-A-Za-z0-9.!#$%&*+/=?^_{|}~\\x27]+@[A-Za-z0-9][-A-Za-z0-9.]*$')
+                            maxItems: 20
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          from:
+                            description: From is the sender's address.
+                            maxLength: 254
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be one mail address, such as billing@acme.example
+                              rule: self.matches('^[-A-Za-z0-9.!#$%&*+/=?^_{|}~\\x27]+@[A-Za-z0-9][-A-Za-z0-9.]*$')
+                          host:
+                            description: Host is the server's name or IP address.
+                            maxLength: 253
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be a host name or IP address without a
+                                port, such as smtp.example.com
+                              rule: self.matches('^([-A-Za-z0-9_.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$')
+                          namespaces:
+                            description: Namespaces lists the recipients for namespaces
+                              without a BillingAccount.
+                            items:
+                              description: NamespaceRecipients receive the statements
+                                of one namespace.
+                              properties:
+                                name:
+                                  description: Name of the namespace.
+                                  maxLength: 63
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                to:
+                                  description: To lists the addresses.
+                                  items:
+                                    maxLength: 254
+                                    type: string
+                                  maxItems: 20
+                                  minItems: 1
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                uid:
+                                  description: |-
+                                    UID is the namespaceUid of its statements. It is needed once several namespaces have
+                                    had the name.
+                                  pattern: ^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$
+                                  type: string
+                              required:
+                              - name
+                              - to
+                              type: object
+                            maxItems: 500
+                            type: array
+                            x-kubernetes-list-type: atomic
+                          port:
+                            description: Port of the server. If omitted, it is 587
+                              for StartTLS, 465 for Implicit and 25 for None.
+                            format: int32
+                            maximum: 65535
+                            minimum: 1
+                            type: integer
+                          tls:
+                            default: StartTLS
+                            description: TLS selects the encryption. StartTLS fails
+                              if the server does not offer it.
+                            enum:
+                            - StartTLS
+                            - Implicit
+                            - None
+                            type: string
+                        required:
+                        - from
+                        - host
+                        type: object
+                        x-kubernetes-validations:
+                        - message: 'credentialsSecret needs tls StartTLS or Implicit:
+                            the password is never sent in plain text'
+                          rule: '!has(self.credentialsSecret) || !has(self.tls) ||
+                            self.tls != ''None'''
+                      s3:
+                        description: S3 stores each statement's PDF and the FOCUS
+                          export in a bucket.
+                        properties:
+                          allowHTTP:
+                            description: AllowHTTP permits an endpoint without TLS.
+                            type: boolean
+                          bucket:
+                            description: Bucket is the name of an existing bucket.
+                            pattern: ^[a-z0-9][-a-z0-9._]{1,61}[a-z0-9]$
+                            type: string
+                          caSecret:
+                            description: CASecret has the key ca.crt, whose certificates
+                              replace the system's.
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                          credentialsSecret:
+                            description: |-
+                              CredentialsSecret has the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally,
+                              AWS_SESSION_TOKEN.
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                          endpoint:
+                            description: Endpoint is the service's URL, such as https://s3.eu-central-1.amazonaws.com.
+                            maxLength: 300
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be a URL without credentials or a path,
+                                such as https://s3.example.com
+                              rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
+                          export:
+                            description: Export configures the FOCUS file.
+                            properties:
+                              focusVersion:
+                                description: FOCUSVersion is the version of the format.
+                                  If omitted, it is "1.2".
+                                enum:
+                                - "1.2"
+                                - "1.3"
+                                - "1.4"
+                                type: string
+                              format:
+                                description: Format is the file format. If omitted,
+                                  it is csv.
+                                enum:
+                                - csv
+                                - parquet
+                                type: string
+                              granularity:
+                                description: Granularity is the unit per which charges
+                                  are summed. If omitted, it is day.
+                                enum:
+                                - hour
+                                - day
+                                - month
+                                type: string
+                            type: object
+                          prefix:
+                            description: Prefix is the folder of all keys, such as
+                              finance/kubernetes.
+                            maxLength: 200
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be folders of letters, digits and - _
+                                = . that do not start with a dot, such as finance/kubernetes
+                              rule: self.matches('^([-A-Za-z0-9_=][-A-Za-z0-9_=.]*/?)*$')
+                          region:
+                            description: Region of the bucket. If omitted, it is taken
+                              from the endpoint or asked of the service.
+                            maxLength: 63
+                            pattern: ^[-A-Za-z0-9_]+$
+                            type: string
+                        required:
+                        - bucket
+                        - credentialsSecret
+                        - endpoint
+                        type: object
+                        x-kubernetes-validations:
+                        - message: endpoint must use https unless allowHTTP is true
+                          rule: self.endpoint.startsWith('https://') || has(self.allowHTTP)
+                            && self.allowHTTP
+                      timeout:
+                        default: 2m
+                        description: Timeout limits the transfer of one statement.
+                        maxLength: 32
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be a Go duration from 1s to 30m, such as 2m
+                          rule: duration(self) >= duration('1s') && duration(self)
+                            <= duration('30m')
+                    type: object
+                  firstMonth:
+                    description: |-
+                      FirstMonth is the earliest month to close and deliver. If omitted, it is the month
+                      before the first run. An earlier month with open charges blocks the close.
+                    maxLength: 16
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a month such as 2027-01
+                      rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                  grace:
+                    default: 24h
+                    description: Grace is how long after its end a month stays open.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a Go duration from 0s to 2160h, such as 24h
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('2160h')
+                  issuer:
+                    description: |-
+                      Issuer is printed on the statements. An omitted detail is that of the previous close; "-" removes
+                      an address or a tax ID.
+                    properties:
+                      address:
+                        description: Address lists the lines of the postal address.
+                        items:
+                          description: A TextLine is one line of text on a statement.
+                          maxLength: 200
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be one line without control characters,
+                              such as Acme GmbH
+                            rule: '!self.matches(''[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]'')'
+                        maxItems: 8
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      email:
+                        description: Email is the address for questions. Replies to
+                          mailed statements go there.
+                        maxLength: 254
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be one mail address, such as billing@acme.example
+                          rule: self.matches('^[-A-Za-z0-9.!#$%&*+/=?^_{|}~\\x27]+@[A-Za-z0-9][-A-Za-z0-9.]*$')
+                      name:
+                        description: Name is the issuer's legal name.
+                        maxLength: 200
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be one line without control characters, such
+                            as Acme GmbH
+                          rule: '!self.matches(''[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]'')'
+                      taxID:
+                        description: TaxID is the issuer's tax number.
+                        maxLength: 200
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be one line without control characters, such
+                            as Acme GmbH
+                          rule: '!self.matches(''[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]'')'
+                    required:
+                    - name
+                    type: object
+                  numberPrefix:
+                    description: |-
+                      NumberPrefix precedes the counter in a statement's number. If omitted, it is that of
+                      the previous close; "-" removes it.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be letters, digits and . _ / -, starting with
+                        a letter or digit, such as INV
+                      rule: self.matches('^([A-Za-z0-9][-A-Za-z0-9._/]*|-)$')
+                required:
+                - issuer
+                type: object
               openCostFetchTimeout:
                 default: 2m
                 description: OpenCostFetchTimeout is the timeout for fetching and
@@ -235,12 +516,18 @@ spec:
                   Type selects the collector. ResourceCostCollection collects workload usage from
                   OpenCost, and CustomMeterCollection from Prometheus. SubscriptionChargeCollection
                   computes charges and releases deleted Subscriptions whose charges are final.
+                  MonthClose closes months and delivers their statements.
                 enum:
                 - ResourceCostCollection
                 - SubscriptionChargeCollection
                 - CustomMeterCollection
+                - MonthClose
                 type: string
             type: object
+            x-kubernetes-validations:
+            - message: monthClose is required for the type MonthClose, and not allowed
+                for others
+              rule: has(self.monthClose) == (has(self.type) && self.type == 'MonthClose')
           status:
             description: Status reports the conditions and recent runs.
             properties:
@@ -248,7 +535,7 @@ spec:
                 description: |-
                   Conditions report whether the CronJob and its Secret match the spec (Ready) and
                   whether the last reconcile succeeded (Synced). For the outcome of a run, see
-                  lastExecutionStatus.
+                  lastExecutionStatus. The type MonthClose adds MonthClosed, CloseWarnings and Delivered.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -370,6 +657,48 @@ spec:
                 x-kubernetes-validations:
                 - message: must be a time from 1970 to 9998
                   rule: self >= timestamp('1970-01-01T00:00:00Z') && self < timestamp('9999-01-01T00:00:00Z')
+              monthClose:
+                description: MonthClose is the progress of the type MonthClose.
+                properties:
+                  blockers:
+                    additionalProperties:
+                      format: int32
+                      type: integer
+                    description: Blockers counts the blockers of the next month, by
+                      reason.
+                    type: object
+                  failedDeliveries:
+                    description: FailedDeliveries counts the deliveries whose last
+                      attempt failed.
+                    format: int32
+                    type: integer
+                  lastClosed:
+                    description: LastClosed is the latest closed month.
+                    maxLength: 16
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a month such as 2027-01
+                      rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                  nextMonth:
+                    description: NextMonth is the month to close next.
+                    maxLength: 16
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a month such as 2027-01
+                      rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                  pendingDeliveries:
+                    description: PendingDeliveries counts the deliveries that have
+                      no result yet.
+                    format: int32
+                    type: integer
+                  warnings:
+                    additionalProperties:
+                      format: int32
+                      type: integer
+                    description: Warnings counts the warnings of the latest close,
+                      by reason.
+                    type: object
+                type: object
             type: object
         type: object
     served: true

@@ -42,7 +42,7 @@ webhooks:
         operations: [CREATE]
         scope: Namespaced
   # Fails open. It returns warnings, and rejects only an endsAt in the past and
-  # invalid BillingAccounts and SubscriptionSets.
+  # invalid BillingAccounts, SubscriptionSets and CostJobs.
   - name: warnings.finops.stakater.com
     admissionReviewVersions: [v1]
     clientConfig:
@@ -58,12 +58,14 @@ webhooks:
     rules:
       - apiGroups: [finops.stakater.com]
         apiVersions: [v1alpha1]
-        resources: [billingaccounts, pricebooks, subscriptions, subscriptionsets]
+        resources: [billingaccounts, costjobs, pricebooks, subscriptions, subscriptionsets]
         operations: [CREATE, UPDATE]
         scope: "*"
     matchConditions:
       - name: not-being-deleted
         expression: "!has(object.metadata.deletionTimestamp)"
+      - name: costjob-closes-months
+        expression: "request.resource.resource != 'costjobs' || has(object.spec.monthClose)"
       # New Subscriptions get their warnings from the webhook above.
       - name: pricebook-or-spec-edit
         expression: >-

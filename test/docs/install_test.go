@@ -167,7 +167,7 @@ func checkNetworkPolicyPatches(t *testing.T, kubectl func(string, ...string) (st
 	both := []string{"53", "53", "5353", "5353", "443", "6443", "5432 at 192.0.2.10/32"}
 	want := map[string][]string{
 		"finops-operator-controller-manager": append(slices.Clone(both), "9090", "6432", "8443"),
-		"finops-operator-collectors":         append(slices.Clone(both), "9003", "9090", "6432", "8443", "9103"),
+		"finops-operator-collectors":         append(slices.Clone(both), "9003", "9090", "25", "465", "587", "6432", "8443", "9103"),
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("ports: -want, +got:\n%s", diff)

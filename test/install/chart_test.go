@@ -147,6 +147,15 @@ func TestChartWithPrometheusOnly(t *testing.T) {
 	}
 }
 
+func TestChartWithMonthClose(t *testing.T) {
+	const spec = "--set=costJobs.monthClose.spec.monthClose."
+	o := render(t, "--set=costJobs.monthClose.enabled=true,networkPolicy.enabled=true", spec+"issuer.name=Platform",
+		spec+"delivery.mail.port=2525", spec+"delivery.s3.endpoint=https://s3.example:9000")
+	equal(t, "the CostJob", "MonthClose 1h Platform finops-operator-close-runner",
+		o.get(t, "CostJob/month-close-hourly", "{.spec.type} {.spec.interval} {.spec.monthClose.issuer.name} {.metadata.annotations.*}"))
+	equal(t, "its egress", "25 465 587 2525 9000", o.get(t, "NetworkPolicy/finops-operator-collectors", "{.spec.egress[-2:].ports[*].port}"))
+}
+
 // The Offering must be admitted before the controller runs, and outlive the release.
 func TestChartBillsAllNamespaces(t *testing.T) {
 	o := render(t, "--namespace=billing", "--set=billAllNamespaces.enabled=true")

@@ -25,7 +25,7 @@ const (
 const MaxExecutionHistory = 10
 
 // A CostJobType selects the collector that a CostJob runs.
-// +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection;CustomMeterCollection
+// +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection;CustomMeterCollection;MonthClose
 type CostJobType string
 
 const (
@@ -38,13 +38,18 @@ const (
 
 	// CostJobTypeCustomMeterCollection collects the usage of CustomMeters from Prometheus.
 	CostJobTypeCustomMeterCollection CostJobType = "CustomMeterCollection"
+
+	// CostJobTypeMonthClose closes months and delivers their statements.
+	CostJobTypeMonthClose CostJobType = "MonthClose"
 )
 
 // CostJobSpec defines a collector and its schedule.
+// +kubebuilder:validation:XValidation:rule="has(self.monthClose) == (has(self.type) && self.type == 'MonthClose')",message="monthClose is required for the type MonthClose, and not allowed for others"
 type CostJobSpec struct {
 	// Type selects the collector. ResourceCostCollection collects workload usage from
 	// OpenCost, and CustomMeterCollection from Prometheus. SubscriptionChargeCollection
 	// computes charges and releases deleted Subscriptions whose charges are final.
+	// MonthClose closes months and delivers their statements.
 	// +optional
 	// +kubebuilder:default=ResourceCostCollection
 	Type CostJobType `json:"type,omitempty"`
@@ -135,6 +140,10 @@ type CostJobSpec struct {
 	// Ignored by SubscriptionChargeCollection.
 	// +optional
 	CollectIdle bool `json:"collectIdle,omitempty"`
+
+	// MonthClose configures the type MonthClose.
+	// +optional
+	MonthClose *MonthClose `json:"monthClose,omitempty"`
 }
 
 // CostJobSharding configures how an hourly query is split.
@@ -166,7 +175,7 @@ const (
 )
 
 // CostJobStatus is the observed state of a CostJob. The controller writes the
-// conditions, and the collectors write the other fields.
+// conditions of the CronJob, and the runs write the rest.
 type CostJobStatus struct {
 	// LastExecutionTime is when the last run started.
 	// +optional
@@ -189,9 +198,13 @@ type CostJobStatus struct {
 	// +kubebuilder:validation:MaxItems=10
 	ExecutionHistory []ExecutionRecord `json:"executionHistory,omitempty"`
 
+	// MonthClose is the progress of the type MonthClose.
+	// +optional
+	MonthClose *MonthCloseStatus `json:"monthClose,omitempty"`
+
 	// Conditions report whether the CronJob and its Secret match the spec (Ready) and
 	// whether the last reconcile succeeded (Synced). For the outcome of a run, see
-	// lastExecutionStatus.
+	// lastExecutionStatus. The type MonthClose adds MonthClosed, CloseWarnings and Delivered.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

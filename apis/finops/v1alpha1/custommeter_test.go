@@ -21,6 +21,19 @@ spec:
   prometheus: {type: Gauge, query: volume_bytes}
 `
 
+const monthClose = `
+apiVersion: finops.stakater.com/v1alpha1
+kind: CostJob
+metadata: {name: close}
+spec:
+  type: MonthClose
+  monthClose:
+    issuer: {name: Platform}
+    delivery:
+      s3: {endpoint: "https://s3.example", bucket: billing, credentialsSecret: s3}
+      mail: {host: smtp.example, from: billing@platform.example, credentialsSecret: smtp}
+`
+
 // TestCustomMeterRules sets one field to a YAML value. want is part of the error, or empty
 // if the object is valid.
 func TestCustomMeterRules(t *testing.T) {
@@ -62,6 +75,23 @@ func TestCustomMeterRules(t *testing.T) {
 		{subscription, "spec.quantities", list(100, quantity), ""},
 		{subscription, "spec.quantities", list(101, quantity), "at most 100"},
 		{costJob, "spec.type", "CustomMeterCollection", ""},
+		{costJob, "spec.type", "MonthClose", "monthClose is required"},
+		{monthClose, "spec.type", "ResourceCostCollection", "not allowed for others"},
+		{monthClose, "spec.monthClose.grace", "0s", ""},
+		{monthClose, "spec.monthClose.grace", "-1h", "from 0s"},
+		{monthClose, "spec.monthClose.firstMonth", "2027-13", "such as 2027-01"},
+		{monthClose, "spec.monthClose.numberPrefix", "../x", "such as INV"},
+		{monthClose, "spec.monthClose.issuer.name", `""`, "at least 1"},
+		{monthClose, "spec.monthClose.issuer.name", `"A\r\nBcc: b@b.example"`, "one line"},
+		{monthClose, "spec.monthClose.delivery.s3.endpoint", "http://s3.example", "unless allowHTTP"},
+		{monthClose, "spec.monthClose.delivery.s3.endpoint", "https://user:key@s3.example", "without credentials"},
+		{monthClose, "spec.monthClose.delivery.s3.prefix", "finance/v1.2/", ""},
+		{monthClose, "spec.monthClose.delivery.s3.prefix", "finance/../other", "start with a dot"},
+		{monthClose, "spec.monthClose.delivery.s3.prefix", "/finance", "start with a dot"},
+		{monthClose, "spec.monthClose.delivery.mail.host", `"::1"`, ""},
+		{monthClose, "spec.monthClose.delivery.mail.host", "smtp.example:25", "without a port"},
+		{monthClose, "spec.monthClose.delivery.mail.tls", "None", "never sent in plain text"},
+		{monthClose, "spec.monthClose.delivery.mail.from", `"a@a.example\nBcc: b@b.example"`, "one mail address"},
 	} {
 		var value any
 		if err := yaml.Unmarshal([]byte(tc.value), &value); err != nil {

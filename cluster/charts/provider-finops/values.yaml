@@ -83,6 +83,12 @@ costJobs:
     # Any fields of a CostJob's spec except type.
     spec:
       interval: 1h
+  monthClose:
+    # Closes each month, permanently, and delivers its statements.
+    enabled: false
+    # Any fields of a CostJob's spec except type. It needs monthClose.issuer.name.
+    spec:
+      interval: 1h
 
 billAllNamespaces:
   # Install an Offering of the built-in meters at the PriceBook's rates, and a
@@ -177,7 +183,7 @@ ui:
 
 networkPolicy:
   # Limit egress to the default ports of DNS, the API server, PostgreSQL, OpenCost and
-  # Prometheus, and to the port of prometheus.url.
+  # Prometheus, and to the ports of prometheus.url and costJobs.monthClose.
   enabled: false
   # Further egress rules, for example [{ports: [{port: 6432}]}].
   extraEgress: []

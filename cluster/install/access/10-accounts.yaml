@@ -24,3 +24,9 @@ kind: ServiceAccount
 metadata:
   name: finops-operator-meter-runner
   namespace: finops-operator-system
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: finops-operator-close-runner
+  namespace: finops-operator-system

@@ -56,3 +56,7 @@ spec:
     - ports: # OpenCost and Prometheus
         - {port: 9003, protocol: TCP}
         - {port: 9090, protocol: TCP}
+    - ports: # SMTP, for a MonthClose CostJob
+        - {port: 25, protocol: TCP}
+        - {port: 465, protocol: TCP}
+        - {port: 587, protocol: TCP}

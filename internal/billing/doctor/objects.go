@@ -11,7 +11,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/core/billing/schedule"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
@@ -56,7 +55,7 @@ func (c *checker) costJobs(ctx context.Context) Check {
 			charges = true
 		case job.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection:
 			meters = true
-		default:
+		case objects.QueriesOpenCost(&job):
 			allocations = true
 		}
 		idle = idle || objects.CollectsIdle(&job)
@@ -151,20 +150,16 @@ func (c *checker) costJobFault(job *v1alpha1.CostJob) string {
 	switch last := job.Status.LastExecutionStatus; {
 	case meta.IsStatusConditionFalse(job.Status.Conditions, v1alpha1.TypeReady):
 		return "is not ready: " + meta.FindStatusCondition(job.Status.Conditions, v1alpha1.TypeReady).Message
+	case meta.IsStatusConditionFalse(job.Status.Conditions, v1alpha1.TypeMonthClosed):
+		return "cannot close a month (" + string(job.GetCondition(v1alpha1.TypeMonthClosed).Reason) + ")"
+	case job.GetCondition(v1alpha1.TypeDelivered).Reason == v1alpha1.ReasonDeliveryFailed:
+		return "has failed deliveries"
 	case last == v1alpha1.ExecutionStatusFailed || last == v1alpha1.ExecutionStatusError:
 		return "failed in its last run"
-	case c.Now.Sub(since) > 2*interval(job)+time.Hour:
+	case c.Now.Sub(since) > 2*objects.Interval(job)+time.Hour:
 		return "has not succeeded since " + since.UTC().Format(time.RFC3339)
 	}
 	return ""
-}
-
-// interval returns the time between runs. An unsupported interval runs daily.
-func interval(job *v1alpha1.CostJob) time.Duration {
-	if _, supported := schedule.Of(job.Spec.Interval.Duration); !supported {
-		return 24 * time.Hour
-	}
-	return job.Spec.Interval.Duration
 }
 
 // parked finds Subscriptions whose charges are withheld as implausible.
@@ -203,7 +198,9 @@ func (c *checker) stuckDeletions(ctx context.Context) Check {
 	}
 	due := c.Now.Add(-finalizationDelay) // Each collector must also have run since.
 	for _, job := range jobs.Items {
-		due = due.Add(-interval(&job))
+		if job.Spec.Type != v1alpha1.CostJobTypeMonthClose {
+			due = due.Add(-objects.Interval(&job))
+		}
 	}
 	var stuck []string
 	for _, s := range all {

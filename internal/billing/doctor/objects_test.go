@@ -65,6 +65,20 @@ func TestWithoutOpenCost(t *testing.T) {
 	}
 }
 
+func TestMonthCloseFaults(t *testing.T) {
+	for want, condition := range map[string]metav1.Condition{
+		"":                                    {Type: v1alpha1.TypeDelivered, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDeliveryPending},
+		"has failed deliveries":               {Type: v1alpha1.TypeDelivered, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDeliveryFailed},
+		"cannot close a month (CloseBlocked)": {Type: v1alpha1.TypeMonthClosed, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonCloseBlocked},
+	} {
+		job := &v1alpha1.CostJob{Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeMonthClose}}
+		job.Report(condition)
+		if got := (&checker{}).costJobFault(job); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestCannotBill(t *testing.T) {
 	now := metav1.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 	metered := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "basic"}}

@@ -13,6 +13,7 @@ type File struct {
 	file   *os.File
 	out    *bufio.Writer
 	linked bool
+	size   int64
 }
 
 // New creates a file. Where the system allows it, the file is unlinked at once, so a crash
@@ -26,7 +27,14 @@ func New(bufferSize int) (*File, error) {
 }
 
 // Write implements io.Writer.
-func (f *File) Write(p []byte) (int, error) { return f.out.Write(p) }
+func (f *File) Write(p []byte) (int, error) {
+	n, err := f.out.Write(p)
+	f.size += int64(n)
+	return n, err
+}
+
+// Size returns the number of bytes written.
+func (f *File) Size() int64 { return f.size }
 
 // Finish writes and frees the buffer. Nothing can be written afterwards.
 func (f *File) Finish() error {

@@ -25,6 +25,7 @@ func commands(o *options) []*cobra.Command {
 		newRerateCommand(o),
 		newCloseCommand(o),
 		newStatementsCommand(o),
+		newDeliveriesCommand(o),
 
 		// Export.
 		newExportCommand(o),

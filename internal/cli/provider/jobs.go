@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/metering"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/monthclose"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
 	"github.com/provider-finops/provider-finops/internal/clients/opencost"
@@ -100,6 +101,28 @@ func runMeters(ctx context.Context, f *flags, getenv func(string) string) error 
 	settings.Database = locate(ctx, log, settings.Database)
 	job := &metering.Job{
 		Settings: settings, Clock: businessClock(f.clockOffset), ClockOffset: f.clockOffset, Log: log, Source: source, Kube: kube,
+	}
+	return job.Run(ctx)
+}
+
+// runClose closes the months that are due and delivers their statements once. Unlike the
+// collectors it refuses a newer schema, because a close is permanent.
+func runClose(ctx context.Context, f *flags, getenv func(string) string) error {
+	settings, err := monthclose.FromEnvironment(getenv)
+	if err != nil {
+		return &settingError{err}
+	}
+	log := newLogger(f)
+	logClockOffset(log, f)
+	kube, err := jobClient(f, getenv, chargeGCPercent)
+	if err != nil {
+		return err
+	}
+
+	settings.Database = locate(ctx, log, settings.Database)
+	job := &monthclose.Job{
+		Settings: settings, Clock: businessClock(f.clockOffset), Log: log, Kube: kube,
+		Connect: func(ctx context.Context) (*pgxpool.Pool, error) { return postgres.Open(ctx, settings.Database) },
 	}
 	return job.Run(ctx)
 }

@@ -1,5 +1,5 @@
-// Package endpoint handles the URL, credentials and certificate authority of an HTTP
-// server that usage is read from. Its errors name variables and never contain secrets.
+// Package endpoint handles the URL, credentials and certificate authority of a server
+// that usage is read from or statements are sent to. Its errors name variables and never contain secrets.
 package endpoint
 
 import (

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/monthclose"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
@@ -21,8 +22,8 @@ import (
 // meterLookupTimeout is well below the timeout of the webhook, which would admit the request.
 const meterLookupTimeout = 500 * time.Millisecond
 
-// checkAccountsAndSets rejects the BillingAccounts and SubscriptionSets that their controllers
-// would not apply, and passes other kinds to next. A rejection depends only on the request.
+// checkAccountsAndSets rejects the BillingAccounts, SubscriptionSets and CostJobs that their
+// controllers would not apply, and passes other kinds to next. A rejection depends only on the request.
 // live is uncached, because the CRD of CustomMeters may not be installed.
 func checkAccountsAndSets(live client.Reader, next admission.Handler) admission.Handler {
 	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
@@ -35,9 +36,23 @@ func checkAccountsAndSets(live client.Reader, next admission.Handler) admission.
 				return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
 			}
 			return admission.Allowed("")
+		case "costjobs":
+			return checkCostJob(req)
 		}
 		return next.Handle(ctx, req)
 	})
+}
+
+func checkCostJob(req admission.Request) admission.Response {
+	j := &v1alpha1.CostJob{}
+	err := json.Unmarshal(req.Object.Raw, j)
+	if err == nil && j.Spec.Type == v1alpha1.CostJobTypeMonthClose {
+		err = monthclose.Validate(j.Spec.MonthClose)
+	}
+	if err != nil {
+		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
+	}
+	return admission.Allowed("")
 }
 
 func checkAccount(ctx context.Context, live client.Reader, req admission.Request) admission.Response {

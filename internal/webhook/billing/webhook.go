@@ -10,7 +10,7 @@
 // Updates, status writes and finalizer removal must work during an outage, so the
 // webhooks for warnings and for PriceBooks fail open. The only edit of a Subscription
 // that they reject is an end date in the past.
-// The one for warnings also rejects invalid BillingAccounts and SubscriptionSets.
+// The one for warnings also rejects invalid BillingAccounts, SubscriptionSets and CostJobs.
 package billing
 
 import (

@@ -168,7 +168,7 @@ func TestShippedConfiguration(t *testing.T) {
 	want := []webhookRule{
 		{"voffering-v1alpha1.kb.io", billingwebhook.OfferingPath, service, []string{"offerings"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
 		{"vsubscription-v1alpha1.kb.io", billingwebhook.SubscriptionPath, service, []string{"subscriptions"}, []admissionregistrationv1.OperationType{"CREATE"}},
-		{"warnings.finops.stakater.com", billingwebhook.WarningsPath, service, []string{"billingaccounts", "pricebooks", "subscriptions", "subscriptionsets"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
+		{"warnings.finops.stakater.com", billingwebhook.WarningsPath, service, []string{"billingaccounts", "costjobs", "pricebooks", "subscriptions", "subscriptionsets"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
 		{"vcustommeter-v1alpha1.kb.io", billingwebhook.CustomMeterPath, service, []string{"custommeters"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
 		{"vpricebook-v1alpha1.kb.io", billingwebhook.PriceBookPath, service, []string{"pricebooks"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
 	}

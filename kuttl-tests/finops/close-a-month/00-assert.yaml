@@ -12,3 +12,7 @@ commands:
 apiVersion: batch/v1
 kind: CronJob
 metadata: {name: charges-hourly-cronjob, namespace: finops-operator-system}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: month-close-cronjob, namespace: finops-operator-system}

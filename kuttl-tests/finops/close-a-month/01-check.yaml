@@ -9,4 +9,7 @@ commands:
       at=2031-04-02T01:00:00Z
       "$HARNESS" time $at
       rejected ChargesNotFinal kubectl finops close --database --period last-month
+      NAMESPACE=finops-operator-system
+      "$HARNESS" costjob $NAMESPACE/month-close $at
+      conditions costjob/month-close MonthClosed=False/CloseBlocked
       "$HARNESS" costjob finops-operator-system/charges-hourly $at

@@ -145,6 +145,47 @@ tests:
           - {labels: '{alertname="FinOpsCostJobNeverSucceeded"}', value: 1}
           - {labels: '{alertname="FinOpsAllocationGap"}', value: 1}
           - {labels: '{alertname="FinOpsChargesBehind"}', value: 1}
+  - name: a month is blocked, and then overdue
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_month_close_blockers{name="close", reason="HoursMissing"}', values: 2x48}
+      - {series: 'finops_month_close_deadline_timestamp_seconds{name="close"}', values: 7200x48}
+      - {series: 'finops_month_close_deliveries{name="close", state="failed"}', values: 0x48}
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertstate="firing"})
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{alertname="FinOpsMonthCloseBlocked", reason="HoursMissing"}', value: 1}
+      - expr: *firing
+        eval_time: 190m
+        exp_samples:
+          - {labels: '{alertname="FinOpsMonthCloseBlocked"}', value: 1}
+          - {labels: '{alertname="FinOpsMonthCloseOverdue"}', value: 1}
+  - name: a close has warnings for a day, and its deliveries fail or never end
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_month_close_warnings{name="close", period="2027-01", reason="UsageUnbilled"}', values: 1x300}
+      - {series: 'finops_month_close_deliveries{name="close", state="failed"}', values: 1x36 0x12}
+      - {series: 'finops_month_close_deliveries{name="close", state="pending"}', values: 1x36 0x12}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="FinOpsMonthCloseWarnings"}', value: 1}
+          - {labels: '{alertname="FinOpsDeliveriesFailed"}', value: 1}
+      - expr: *firing
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{alertname="FinOpsMonthCloseWarnings"}', value: 1}
+          - {labels: '{alertname="FinOpsDeliveriesFailed"}', value: 1}
+          - {labels: '{alertname="FinOpsDeliveriesPending"}', value: 1}
+      - expr: ALERTS{alertname=~"FinOpsMonthClose.*|FinOpsDeliveries.*"}
+        eval_time: 25h
+        exp_samples: []
   - name: Subscriptions are not charged, as reported by two replicas
     interval: 5m
     input_series:

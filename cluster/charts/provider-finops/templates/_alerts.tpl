@@ -46,6 +46,37 @@ Budget alerts look back 15 minutes, so that a restart does not resolve and repea
   labels: {severity: warning}
   annotations:
     summary: A collector has never succeeded. Check its CronJob and pods.
+- alert: FinOpsMonthCloseBlocked
+  expr: max by (namespace, name, reason) (finops_month_close_blockers) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: A month that is due cannot be closed. Check the MonthClosed condition of the CostJob.
+- alert: FinOpsMonthCloseOverdue
+  expr: time() > max by (namespace, name) (finops_month_close_deadline_timestamp_seconds)
+  for: 1h
+  labels: {severity: critical}
+  annotations:
+    summary: A month is still open after its grace period. Check the conditions and pods of the CostJob.
+- alert: FinOpsMonthCloseWarnings
+  expr: >-
+    max by (namespace, name, period, reason) (finops_month_close_warnings)
+    unless max by (namespace, name, period, reason) (last_over_time(finops_month_close_warnings[1d] offset 1d))
+  labels: {severity: info}
+  annotations:
+    summary: A month was closed with warnings. Check the CloseWarnings condition of the CostJob.
+- alert: FinOpsDeliveriesFailed
+  expr: max by (namespace, name) (finops_month_close_deliveries{state="failed"}) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: Statements or exports were not delivered. Run kubectl finops deliveries --database --undelivered.
+- alert: FinOpsDeliveriesPending
+  expr: max by (namespace, name) (finops_month_close_deliveries{state="pending"}) > 0
+  for: {{ mul 2 $hours }}h
+  labels: {severity: warning}
+  annotations:
+    summary: Deliveries of statements or exports do not finish. Check the pods of the CostJob.
 - alert: FinOpsChargesBehind
   expr: max(finops_charge_watermark_lag_seconds) > {{ add 2 (mul 2 $hours) }} * 3600
   for: 15m

@@ -5,9 +5,21 @@
   {{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary "443" "80" (eq $url.scheme "https")) }}
   {{- $extra = append $extra (dict "ports" (list (dict "port" (atoi $port) "protocol" "TCP"))) }}
 {{- end }}
+{{- $delivery := list }}
+{{- with dig "monthClose" "spec" "monthClose" "delivery" dict .Values.costJobs }}
+  {{- with (.mail).port }}{{ $delivery = append $delivery (dict "port" (int .) "protocol" "TCP") }}{{ end }}
+  {{- with (.s3).endpoint }}
+    {{- $url := urlParse . }}
+    {{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary "443" "80" (eq $url.scheme "https")) }}
+    {{- $delivery = append $delivery (dict "port" (atoi $port) "protocol" "TCP") }}
+  {{- end }}
+{{- end }}
 {{- range include "finops.load" (list . "install/controller/30-network.yaml") | fromJsonArray }}
 {{- if .spec.ingress }}{{ include "finops.admit" (list . (include "finops.webhookPorts" $ | fromJsonArray)) }}{{ end }}
 {{- $_ := set .spec "egress" (concat .spec.egress $extra) }}
+{{- if and $delivery (eq .metadata.name "finops-operator-collectors") }}
+  {{- $_ := set .spec "egress" (append .spec.egress (dict "ports" $delivery)) }}
+{{- end }}
 ---
 {{ toYaml . }}
 {{- end }}

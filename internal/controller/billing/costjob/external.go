@@ -5,7 +5,7 @@
 // controller's environment. Manual edits are reverted. All three objects are
 // garbage collected with the CostJob, so it needs no finalizer.
 //
-// The controller writes only the conditions; the collector pods write the rest of
+// The controller writes the conditions of the CronJob; the pods write the rest of
 // the status. Ready, which Compositions wait for, means that the CronJob is up to
 // date, not that its runs succeed.
 package costjob

@@ -50,6 +50,9 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 		return plan{}, &configError{reasonNameTooLong, "a CronJob name has at most " + strconv.Itoa(maxCronJobName) + " characters, and " +
 			strconv.Quote(cronJobName(j)) + " has " + strconv.Itoa(len(cronJobName(j)))}
 	}
+	if err := checkMonthClose(j); err != nil {
+		return plan{}, err
+	}
 	if err := e.settings.checkSource(j); err != nil {
 		return plan{}, err
 	}

@@ -2,6 +2,7 @@ package costjob
 
 import (
 	"context"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -19,12 +20,19 @@ var (
 
 // collector computes the metrics from the cache on each scrape, so that a series
 // disappears with its CostJob.
-type collector struct{ reader client.Reader }
+type collector struct {
+	reader      client.Reader
+	clockOffset time.Duration
+}
 
 // Describe implements prometheus.Collector.
 func (collector) Describe(out chan<- *prometheus.Desc) {
 	out <- lastSuccess
 	out <- failures
+	out <- closeDeadline
+	out <- closeBlockers
+	out <- closeWarnings
+	out <- openDeliveries
 }
 
 // Collect implements prometheus.Collector.
@@ -33,6 +41,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	if err := c.reader.List(context.Background(), jobs); err != nil {
 		return // The cache has not synced yet.
 	}
+	c.collectMonthClose(out, jobs.Items)
 	for i := range jobs.Items {
 		j := &jobs.Items[i]
 		labels := []string{j.Namespace, j.Name, string(j.Spec.Type)}

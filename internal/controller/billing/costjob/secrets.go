@@ -72,6 +72,8 @@ func (s Settings) source(j *v1alpha1.CostJob) []setting {
 	switch {
 	case j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection:
 		all = []setting{{prometheusURL, s.Prometheus.URL}, {prometheusToken, s.Prometheus.Token}, {prometheusHeaders, s.Prometheus.Headers}}
+	case j.Spec.Type == v1alpha1.CostJobTypeMonthClose:
+		return nil
 	case objects.QueriesOpenCost(j):
 		all = append(all, setting{openCostToken, s.OpenCostToken})
 	}

@@ -20,7 +20,7 @@ const Name = "costjob-controller"
 
 // Setup adds the CostJob controller to the manager.
 func Setup(mgr ctrl.Manager, o reconciler.Options, s Settings) error {
-	err := metrics.Registry.Register(collector{reader: mgr.GetClient()})
+	err := metrics.Registry.Register(collector{reader: mgr.GetClient(), clockOffset: s.ClockOffset})
 	var registered prometheus.AlreadyRegisteredError // Managers in one process share the registry.
 	if err != nil && !errors.As(err, &registered) {
 		return errors.Wrap(err, "cannot register the metrics of CostJobs")

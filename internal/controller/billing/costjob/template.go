@@ -143,7 +143,7 @@ func (s Settings) cronJob(j *v1alpha1.CostJob) (*batchv1.CronJob, error) {
 	if j.Spec.Resources != nil {
 		loader.Resources = *j.Spec.Resources.DeepCopy()
 	}
-	c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds = new(deadlineSeconds(c))
+	c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds = new(max(deadlineSeconds(c), minDeadlineSeconds(j)))
 
 	return c, nil
 }
@@ -154,6 +154,9 @@ func mode(t v1alpha1.CostJobType) string {
 	}
 	if t == v1alpha1.CostJobTypeCustomMeterCollection {
 		return "meterjob"
+	}
+	if t == v1alpha1.CostJobTypeMonthClose {
+		return "closejob"
 	}
 
 	return "cronjob"
@@ -213,7 +216,7 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 		}
 	}
 
-	return env
+	return append(env, deliveryEnv(j)...)
 }
 
 // mergeEnv overrides template variables by name. It replaces whole entries,

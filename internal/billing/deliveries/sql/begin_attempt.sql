@@ -1,0 +1,2 @@
+UPDATE deliveries SET attempts = attempts + 1, attempted_at = @now WHERE
+{{same}}

@@ -1,0 +1,2 @@
+UPDATE deliveries SET state = 'failed', error = @error WHERE
+{{same}}

@@ -1,0 +1,104 @@
+package monthclose
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/pdf"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/spool"
+	"github.com/provider-finops/provider-finops/internal/clients/s3"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
+	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+const spoolBuffer = 64 << 10
+
+var exportTypes = map[export.Format]string{export.CSV: "text/csv", export.Parquet: "application/vnd.apache.parquet"}
+
+// bucketChannel addresses the deliveries to the bucket and returns how to make them.
+func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
+	spec := r.spec.Delivery.S3
+	if spec == nil {
+		return failing(errors.New("spec.monthClose.delivery.s3 is not set: set it, or cancel the delivery")), nil
+	}
+	q := export.Request{
+		Format:      cmp.Or(export.Format(spec.Export.Format), export.CSV),
+		Granularity: cmp.Or(focus.Granularity(spec.Export.Granularity), focus.Day),
+		Version:     cmp.Or(focus.Version(spec.Export.FOCUSVersion), focus.V12),
+	}
+	base := "s3://" + spec.Bucket + "/"
+	err := r.queue.Route(ctx, delivery.S3, func(d delivery.Delivery) []string {
+		file := "focus." + string(q.Format)
+		if d.Number != "" {
+			file = pdf.FileName(&statement.Statement{Number: statement.Optional(d.Number)})
+		}
+		return []string{base + delivery.Key(spec.Prefix, r.billing.ClusterID, d.Item, file)}
+	}, nil)
+	if err != nil {
+		return nil, err
+	}
+	bucket, unusable := r.bucket()
+	return func(ctx context.Context, d delivery.Delivery) (func(context.Context) error, error) {
+		key, addressed := strings.CutPrefix(d.Destination, base)
+		put := func(ctx context.Context, timeout time.Duration, contentType string, content io.ReaderAt, size int64) error {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			defer cancel()
+			return bucket.Put(ctx, key, contentType, io.NewSectionReader(content, 0, size))
+		}
+		switch {
+		case unusable != nil:
+			return nil, unusable
+		case !addressed:
+			return nil, errNotAddressed
+		case d.Number != "":
+			_, file, err := r.renderPDF(ctx, d.Number)
+			return func(ctx context.Context) error {
+				return put(ctx, r.timeout(), pdfType, bytes.NewReader(file), int64(len(file)))
+			}, err
+		}
+		file, err := r.spoolExport(ctx, q, bill.MonthNamed(d.Period))
+		return func(ctx context.Context) error {
+			defer file.Close()
+			return put(ctx, exportTimeout, exportTypes[q.Format], file, file.Size())
+		}, err
+	}, nil
+}
+
+func (r *run) bucket() (*s3.Bucket, error) {
+	spec := r.spec.Delivery.S3
+	secrets, err := r.secrets(delivery.S3)
+	if err != nil {
+		return nil, err
+	}
+	return s3.New(s3.Config{Endpoint: spec.Endpoint, Region: spec.Region, Bucket: spec.Bucket, Credentials: s3.Credentials{
+		AccessKeyID: secrets[s3AccessKeyID], SecretAccessKey: secrets[s3SecretAccessKey], SessionToken: secrets[s3SessionToken], CA: secrets[s3CA],
+	}})
+}
+
+// spoolExport writes the export to a temporary file, so that a slow upload holds no transaction
+// and an incomplete export is never uploaded.
+func (r *run) spoolExport(ctx context.Context, q export.Request, month bill.Period) (*spool.File, error) {
+	file, err := spool.New(spoolBuffer)
+	if err != nil {
+		return nil, err
+	}
+	q.Month = month
+	err = r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) error {
+		_, err := export.Write(ctx, snap, q, file)
+		return err
+	})
+	if err = cmp.Or(err, file.Finish()); err != nil {
+		file.Close()
+		return nil, err
+	}
+	return file, nil
+}

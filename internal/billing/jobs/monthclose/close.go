@@ -1,0 +1,111 @@
+package monthclose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// ReasonCloseMissing blocks a month that the CostJob has seen closed, but the database has not.
+// Closing it again would reuse the numbers of statements that may have been sent.
+const ReasonCloseMissing = "CloseMissing"
+
+// progress is how far the months are closed.
+type progress struct {
+	lastClosed bill.Period // Zero if none is.
+	next       bill.Period
+	blockers   []bill.Blocker // Of next.
+	err        error          // Of closing next.
+}
+
+func (r *run) start(ctx context.Context) (*progress, error) {
+	p := &progress{}
+	err := r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) (err error) {
+		p.lastClosed, err = statements.LastClosed(ctx, snap)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if p.next, err = r.queue.Start(ctx, string(r.CostJob.UID), monthOf(r.spec.FirstMonth), p.lastClosed, r.Started); err != nil {
+		return nil, err
+	}
+	if p.lastClosed.To.After(p.next.From) {
+		p.next = bill.MonthOf(p.lastClosed.To)
+	}
+	return p, nil
+}
+
+// closeDue closes months in order, until one is not due or has blockers.
+func (r *run) closeDue(ctx context.Context, p *progress) error {
+	if s := r.CostJob.Status.MonthClose; s != nil && monthOf(s.LastClosed).To.After(p.lastClosed.To) {
+		p.lastClosed = monthOf(s.LastClosed)
+		p.blockers = []bill.Blocker{{
+			Reason: ReasonCloseMissing, Subject: string(s.LastClosed),
+			Message: "This month was closed, but is open in the database. Restore a newer backup, or close it with kubectl finops close, which issues its statements again.",
+		}}
+		return nil
+	}
+	for ; !r.Started.Before(p.next.To.Add(grace(r.spec))); p.next = bill.MonthOf(p.next.To) {
+		err := r.closeNext(ctx, p)
+		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
+			p.blockers = unattended(refusal.Blockers)
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("cannot close %s: %w", p.next, err)
+		}
+	}
+	return nil
+}
+
+func (r *run) closeNext(ctx context.Context, p *progress) error {
+	s := audit.Settings{Database: r.Settings.Database, ClusterID: r.billing.ClusterID, Aggregation: r.billing.Aggregation}
+	var err error
+	if _, s.OtherLedgers, err = postgres.Locate(ctx, s.Database); err != nil {
+		return err
+	}
+	q := request(r.spec, p.next, r.Started)
+	if q.Duplicates, err = audit.DuplicateLedgers(ctx, s, audit.Request{From: q.Month.From, To: q.Month.To}); err != nil {
+		return err
+	}
+	// A close covers all earlier months. A new installation leaves them open for a backfill or a
+	// restore until there is something to bill.
+	if q.DryRun = p.lastClosed.To.IsZero(); q.DryRun {
+		if preview, err := statements.Close(ctx, r.billing, q); err != nil || len(preview.Statements) == 0 {
+			return err
+		}
+		q.DryRun = false
+	}
+	closed, err := statements.Close(ctx, r.billing, q)
+	if err != nil {
+		return err
+	}
+	p.lastClosed = q.Month
+	r.Log.Info("The month is closed", "month", closed.Period, "statements", len(closed.Statements), "byThisRun", closed.Created)
+	return nil
+}
+
+var allowHint = regexp.MustCompile(`To close anyway, add (--allow \w+)\.$`)
+
+// unattended adapts the advice of blockers, which is written for the close command.
+func unattended(blockers []bill.Blocker) []bill.Blocker {
+	for i := range blockers {
+		b := &blockers[i]
+		b.Message = allowHint.ReplaceAllString(b.Message, "To close anyway, run kubectl finops close with $1.")
+		switch b.Reason {
+		case statements.ReasonEarlierMonthOpen:
+			b.Message = "This month precedes the CostJob's first month and has something to bill. Close it with kubectl finops close, or set spec.monthClose.firstMonth to close and deliver it."
+		case statements.ReasonCurrencyUnknown:
+			b.Message += " That is a flag of kubectl finops close."
+		}
+	}
+	return blockers
+}

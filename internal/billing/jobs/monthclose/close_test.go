@@ -1,0 +1,154 @@
+package monthclose
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
+	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+)
+
+func TestClosesMonthsThatAreDue(t *testing.T) {
+	f := newFixture(t)
+	f.now = at("2027-01-15")
+	f.run()
+	f.wantClosed() // A new installation has nothing to bill for December.
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonNoMonthDue)
+
+	f.charge("a", "2027-01", "2027-02", "2027-04")
+	f.now = at("2027-02-01T23")
+	f.run()
+	f.wantClosed()
+
+	f.now = at("2027-05-01T23") // After an outage.
+	f.run()
+	f.wantClosed("2027-01 Platform", "2027-02 Platform", "2027-03 Platform")
+	f.want("status", []string{string(f.job.Status.MonthClose.LastClosed), string(f.job.Status.MonthClose.NextMonth)}, "2027-03", "2027-04")
+}
+
+func TestOldOpenMonthsNeedFirstMonth(t *testing.T) {
+	f := newFixture(t)
+	f.charge("a", "2026-11", "2026-12", "2027-01")
+	servers := f.deliverTo()
+	f.spec().Delivery.Mail.FallbackTo = []v1alpha1.EmailAddress{"finance@platform.example"}
+	f.run()
+	f.wantClosed()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, "cannot close 2027-01: EarlierMonthOpen (2026-11, 2026-12)", "firstMonth")
+
+	f.closeByHand("2026-11")
+	f.spec().FirstMonth = "2026-12"
+	f.run()
+	f.wantClosed("2026-11 Person", "2026-12 Platform", "2027-01 Platform")
+	f.wantMail(servers.mail(), "finance@platform.example INV-000002.pdf", "finance@platform.example INV-000003.pdf")
+}
+
+func TestBlockedUntilAPersonAllows(t *testing.T) {
+	f := newFixture(t)
+	s := f.charge("a", "2027-01")
+	f.address(billingtest.Account{Name: "a"}, "a@a.example")
+	f.Charge(s, billingtest.Charge{Hour: at("2027-01-31T23"), Micros: 1e6, Provisional: true}, billingtest.Charge{Hour: at("2027-01-02"), Micros: 1e6, Currency: "USD"})
+	servers := f.deliverTo()
+	f.run()
+	f.wantClosed()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, "ChargesNotFinal (a/app)", "MixedCurrencies (a)", "run kubectl finops close with --allow ChargesNotFinal")
+	f.want("blockers", []string{fmt.Sprint(f.job.Status.MonthClose.Blockers)}, "map[ChargesNotFinal:1 MixedCurrencies:1]")
+
+	f.closeByHand("2027-01", statements.ReasonChargesNotFinal, statements.ReasonMixedCurrencies)
+	f.run()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonNoMonthDue)
+	f.wantCondition(v1alpha1.TypeCloseWarnings, v1alpha1.ReasonClosedWithWarnings, "ChargesNotFinal (a/app)")
+	f.want("blockers", []string{fmt.Sprint(f.job.Status.MonthClose.Blockers)}, "map[]")
+	f.wantMail(servers.mail(), "a@a.example INV-000001.pdf Customer-a", "a@a.example INV-000002.pdf Customer-a")
+}
+
+func TestClosedMonthsAreNotDeliveredUnasked(t *testing.T) {
+	f := newFixture(t)
+	f.charge("a", "2026-12", "2027-01", "2027-02", "2027-03", "2027-04")
+	f.closeByHand("2026-12")
+	f.closeByHand("2027-01")
+	servers := f.deliverTo()
+	f.spec().FirstMonth, f.spec().Delivery.S3 = "2020-01", nil
+	f.spec().Delivery.Mail.Namespaces = []v1alpha1.NamespaceRecipients{{Name: "a", To: []string{"a@a.example"}}}
+	f.run()
+	f.wantMail(servers.mail())
+
+	_, err := f.queue.Resend(t.Context(), deliveries.Filter{Month: period("2026-12"), Channel: delivery.Mail})
+	f.must(err)
+	f.run()
+	f.wantMail(servers.mail(), "a@a.example INV-000001.pdf")
+
+	// A CostJob that returns after months starts with the previous one.
+	f.must(f.kube.Delete(t.Context(), f.job))
+	f.now = at("2027-05-02")
+	for _, month := range []string{"2027-02", "2027-03", "2027-04"} {
+		f.closeByHand(month)
+	}
+	f.create("again")
+	f.run()
+	f.wantMail(servers.mail(), "a@a.example INV-000005.pdf")
+}
+
+func TestRestoredDatabaseIsNotClosedAgain(t *testing.T) {
+	f := newFixture(t)
+	f.charge("a", "2027-01")
+	f.job.Status.MonthClose = &v1alpha1.MonthCloseStatus{LastClosed: "2027-01"}
+	f.must(f.kube.Status().Update(t.Context(), f.job))
+	for range 2 {
+		f.run()
+		f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, "CloseMissing (2027-01)")
+	}
+	f.closeByHand("2027-01")
+	f.run()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonNoMonthDue)
+	f.wantClosed("2027-01 Person")
+}
+
+func TestConcurrentRuns(t *testing.T) {
+	f := newFixture(t)
+	f.customer("a", "a@a.example")
+	servers := f.deliverTo()
+	pods := []*Job{f.pod(), f.pod(), f.pod()}
+
+	f.now = f.now.AddDate(0, 0, 1)
+	f.create("another")
+	f.spec().Issuer.Name = "Other"
+	if err := f.pod().Run(t.Context()); err == nil {
+		t.Error("a second CostJob succeeded")
+	}
+	f.refresh()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonDuplicateCostJob, "finops/close")
+
+	var runs errgroup.Group
+	for _, pod := range pods {
+		runs.Go(func() error { return pod.Run(t.Context()) })
+	}
+	f.must(runs.Wait())
+	f.wantClosed("2027-01 Platform")
+	f.wantMail(servers.mail(), "a@a.example INV-000001.pdf Customer-a")
+}
+
+func TestValidate(t *testing.T) {
+	for want, edit := range map[string]func(*v1alpha1.MonthClose){
+		"spec.monthClose.issuer.name":    func(s *v1alpha1.MonthClose) { s.Issuer.Name = " " },
+		"spec.monthClose.issuer.address": func(s *v1alpha1.MonthClose) { s.Issuer.Address = []v1alpha1.TextLine{""} },
+		"spec.monthClose.issuer.email":   func(s *v1alpha1.MonthClose) { s.Issuer.Email = "a..b@a.example" },
+		"U+682A":                         func(s *v1alpha1.MonthClose) { s.Issuer.TaxID = "\u682a" },
+		"spec.monthClose.numberPrefix":   func(s *v1alpha1.MonthClose) { s.NumberPrefix = "../x" },
+		"delivery.s3.endpoint":           func(s *v1alpha1.MonthClose) { s.Delivery.S3 = &v1alpha1.S3Delivery{Endpoint: "https://s3.example:x"} },
+		"mail.namespaces[0].to[1]": func(s *v1alpha1.MonthClose) {
+			s.Delivery.Mail = &v1alpha1.MailDelivery{From: "a@a.example", Namespaces: []v1alpha1.NamespaceRecipients{{To: []string{"a@a.example", "a@a.example\nBcc: b@b.example"}}}}
+		},
+	} {
+		spec := &v1alpha1.MonthClose{Issuer: v1alpha1.Issuer{Name: "Platform"}}
+		edit(spec)
+		if err := Validate(spec); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}

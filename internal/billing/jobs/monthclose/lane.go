@@ -1,0 +1,150 @@
+package monthclose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
+	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
+)
+
+const (
+	// Mail servers limit the connections of a client, so transfers start one after the other. One
+	// that takes longer than patience continues beside the next, up to maxTransfers.
+	patience     = 2 * time.Second
+	maxTransfers = 32
+
+	// maxUnreachable is how many transfers may fail to reach a server, without any reaching it,
+	// before the run gives it up. Thousands of wrong logins would lock the account.
+	maxUnreachable = 3
+
+	// sendingTime is how long a run starts transfers. The rest waits for the next run.
+	sendingTime = 30 * time.Minute
+
+	// exportTimeout limits the upload of an export.
+	exportTimeout = time.Hour
+)
+
+// MinDeadline is how long a Job must be allowed to run.
+const MinDeadline = sendingTime + exportTimeout + 30*time.Minute
+
+// A prepareFunc renders a delivery and returns its transfer, which must then be called.
+type prepareFunc func(context.Context, delivery.Delivery) (transfer func(context.Context) error, err error)
+
+// errNotAddressed concerns a delivery that a user queued after the run had addressed the others.
+var errNotAddressed = errors.New("queued during a run; the next one sends it")
+
+// failing returns a prepareFunc for a channel that cannot be used.
+func failing(err error) prepareFunc {
+	return func(context.Context, delivery.Delivery) (func(context.Context) error, error) { return nil, err }
+}
+
+// A lane makes deliveries to one server. It renders one at a time, which bounds its memory.
+type lane struct {
+	*run
+
+	prepare   prepareFunc
+	transfers errgroup.Group
+
+	mu          sync.Mutex
+	reached     bool
+	unreachable []error
+}
+
+func (r *run) newLane(prepare prepareFunc, export bool) *lane {
+	l := &lane{run: r, prepare: prepare}
+	l.transfers.SetLimit(maxTransfers)
+	if export {
+		l.transfers.SetLimit(1) // Each holds a temporary file and a buffer.
+	}
+	return l
+}
+
+// work attempts the deliveries and records their outcomes. Its error is one of the database or ctx.
+func (l *lane) work(ctx context.Context, open []delivery.Delivery) (err error) {
+	defer func() { err = errors.Join(err, l.transfers.Wait()) }()
+	began := l.Clock.Now()
+	for _, d := range open {
+		if l.Clock.Since(began) > sendingTime {
+			return nil
+		}
+		if err := l.attempt(ctx, d); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *lane) attempt(ctx context.Context, d delivery.Delivery) error {
+	if err := l.givenUp(); err != nil && d.Destination != "" {
+		return l.record(ctx, d, err)
+	}
+	if open, err := l.queue.BeginAttempt(ctx, d, l.Clock.Now()); err != nil || !open {
+		return err
+	}
+	transfer, err := l.render(ctx, d)
+	if err != nil {
+		return l.record(ctx, d, err)
+	}
+	done := make(chan struct{})
+	l.transfers.Go(func() error {
+		defer close(done)
+		err := transfer(ctx)
+		l.note(err)
+		return l.record(ctx, d, err)
+	})
+	select {
+	case <-done:
+	case <-time.After(patience):
+	}
+	return nil
+}
+
+// render turns a panic into an error, so that one statement cannot hold up the others.
+func (l *lane) render(ctx context.Context, d delivery.Delivery) (transfer func(context.Context) error, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("cannot render the file: %v", p)
+		}
+	}()
+	return l.prepare(ctx, d)
+}
+
+// recordTimeout is shorter than the time that the process has after SIGTERM.
+const recordTimeout = 3 * time.Second
+
+func (l *lane) record(ctx context.Context, d delivery.Delivery, failure error) error {
+	err := l.queue.Record(ctx, d, failure, l.Clock.Now())
+	if err != nil && failure == nil {
+		// Without the record, the next run sends it again.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
+		defer cancel()
+		return l.queue.Record(ctx, d, nil, l.Clock.Now())
+	}
+	return err
+}
+
+func (l *lane) note(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if _, ok := errors.AsType[*endpoint.UnreachableError](err); ok {
+		l.unreachable = append(l.unreachable, err)
+		return
+	}
+	l.reached = true
+}
+
+// givenUp returns the reason not to try the server again in this run, or nil.
+func (l *lane) givenUp() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.reached || len(l.unreachable) < maxUnreachable {
+		return nil
+	}
+	return l.unreachable[0]
+}

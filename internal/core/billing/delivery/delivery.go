@@ -1,0 +1,88 @@
+// Package delivery decides where the statements and the export of a closed month go.
+package delivery
+
+import (
+	"slices"
+	"time"
+)
+
+// A Channel is a way to deliver.
+type Channel string
+
+// The channels.
+const (
+	Mail Channel = "mail"
+	S3   Channel = "s3"
+)
+
+// A State is the progress of a delivery.
+type State string
+
+// The states. A user cancels a delivery, and a change of the destination supersedes it.
+const (
+	Pending    State = "pending"
+	Failed     State = "failed"
+	Delivered  State = "delivered"
+	Canceled   State = "canceled"
+	Superseded State = "superseded"
+)
+
+// Open reports whether runs attempt a delivery in this state.
+func (s State) Open() bool { return s == Pending || s == Failed }
+
+// An Item is a statement, or a month's export, in one channel.
+type Item struct {
+	Period  string  `json:"period"` // Such as 2027-01.
+	Channel Channel `json:"channel"`
+	Number  string  `json:"number"` // Empty for the export.
+}
+
+// A Delivery is an item for one destination.
+type Delivery struct {
+	Item
+
+	Destination string    `json:"destination"` // A mail address or an s3:// URL; empty while there is none.
+	State       State     `json:"state"`
+	Attempts    int       `json:"attempts"`
+	Resends     int       `json:"resends"`
+	AttemptedAt time.Time `json:"attemptedAt,omitzero"`
+	DeliveredAt time.Time `json:"deliveredAt,omitzero"`
+	Error       string    `json:"error,omitempty"`
+
+	// The statement's addressee.
+	Account      string `json:"account,omitempty"`
+	AccountUID   string `json:"-"`
+	Namespace    string `json:"namespace,omitempty"`
+	NamespaceUID string `json:"namespaceUid,omitempty"`
+}
+
+// Route compares the deliveries of one item with its current destinations. It returns the
+// destinations to add and the open ones to supersede.
+//
+// An item without destinations goes to fallback or else keeps the empty destination, whose
+// delivery fails visibly. If none of its deliveries is open, it gains only destinations of its
+// own, and none after a user has canceled one.
+func Route(existing []Delivery, destinations, fallback []string) (add, supersede []string) {
+	if !slices.ContainsFunc(existing, func(d Delivery) bool { return d.State.Open() }) {
+		if len(destinations) == 0 || slices.ContainsFunc(existing, func(d Delivery) bool { return d.State == Canceled }) {
+			return nil, nil
+		}
+	}
+	if len(destinations) == 0 {
+		destinations = fallback
+	}
+	if len(destinations) == 0 {
+		destinations = []string{""}
+	}
+	for _, to := range slices.Compact(slices.Sorted(slices.Values(destinations))) {
+		if !slices.ContainsFunc(existing, func(d Delivery) bool { return d.Destination == to && d.State != Superseded }) {
+			add = append(add, to)
+		}
+	}
+	for _, d := range existing {
+		if d.State.Open() && !slices.Contains(destinations, d.Destination) {
+			supersede = append(supersede, d.Destination)
+		}
+	}
+	return add, supersede
+}

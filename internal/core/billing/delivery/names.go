@@ -1,0 +1,41 @@
+package delivery
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Key returns the object key of an item. file is its name, which is escaped like clusterID.
+func Key(prefix, clusterID string, item Item, file string) string {
+	if prefix != "" && !strings.HasSuffix(prefix, "/") {
+		prefix += "/"
+	}
+	folder := prefix + escape(clusterID) + "/" + item.Period
+	if item.Number != "" {
+		folder += "/statements"
+	}
+	return folder + "/" + escape(file)
+}
+
+// escape turns text into one segment of a path. Different texts give different segments.
+func escape(text string) string {
+	var out strings.Builder
+	for i, c := range []byte(text) {
+		if 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '-' || c == '_' || c == '.' && i > 0 {
+			out.WriteByte(c)
+			continue
+		}
+		fmt.Fprintf(&out, "!%02X", c)
+	}
+	return out.String()
+}
+
+// MessageID returns the Message-ID of a mail, without angle brackets. Retries share it, so
+// that a mailbox can drop duplicates. A resend gets another, as does a statement that is
+// issued again after a restore of the database.
+func MessageID(clusterID string, d Delivery, closedAt time.Time, from string) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %d %q %d", clusterID, d.Number, closedAt.Unix(), d.Destination, d.Resends))
+	return fmt.Sprintf("%x@%s", sum[:16], from[strings.LastIndex(from, "@")+1:])
+}

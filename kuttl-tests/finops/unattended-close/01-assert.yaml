@@ -1,0 +1,4 @@
+apiVersion: kuttl.dev/v1beta1
+kind: TestAssert
+commands:
+  - script: . "$ASSERTIONS"; NAMESPACE=finops-operator-system; conditions costjob/month-close Ready=True/Scheduled

@@ -1,0 +1,1 @@
+DROP TABLE deliveries, month_close_progress;
