@@ -46,7 +46,7 @@ type statementFile struct {
 	warn       func(string)
 }
 
-func respondFile(f statements.Filter, write func(http.ResponseWriter, statementFile) error) responder {
+func respondFile(f statements.Filter, write func(context.Context, http.ResponseWriter, statementFile) error) responder {
 	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
 		list, err := from.Statements(ctx, f)
 		if err != nil {
@@ -58,7 +58,7 @@ func respondFile(f statements.Filter, write func(http.ResponseWriter, statementF
 		} else if !f.Month.To.IsZero() {
 			file.name += "-" + f.Month.String()
 		}
-		return write(w, file)
+		return write(ctx, w, file)
 	}
 }
 
@@ -67,13 +67,19 @@ func attach(w http.ResponseWriter, contentType, name string) {
 	w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="%s"`, name))
 }
 
-func writeStatementCSV(w http.ResponseWriter, file statementFile) error {
+func writeStatementCSV(_ context.Context, w http.ResponseWriter, file statementFile) error {
 	attach(w, "text/csv; charset=utf-8", file.name+".csv")
 	return statements.WriteCSV(w, file.statements)
 }
 
+// largePDFPages need about 15 MB while they are written.
+const largePDFPages = 200
+
+// largePDF is full while the process writes a document with more than largePDFPages.
+var largePDF = make(chan struct{}, 1)
+
 // writeStatementPDF refuses the request only if no statement can be printed.
-func writeStatementPDF(w http.ResponseWriter, file statementFile) error {
+func writeStatementPDF(ctx context.Context, w http.ResponseWriter, file statementFile) error {
 	const maxReported = 10 // Proxies limit the size of headers. The document names every one.
 	if len(file.statements) == 0 {
 		return Errorf(http.StatusNotFound, "there are no statements to print; is the month closed?")
@@ -88,9 +94,21 @@ func writeStatementPDF(w http.ResponseWriter, file statementFile) error {
 	if len(unprintable) == len(file.statements) {
 		return bill.Refuse(reported...)
 	}
+	plan, err := pdf.NewPlan(file.statements...)
+	if err != nil {
+		return err
+	}
+	if plan.Pages > largePDFPages {
+		select {
+		case largePDF <- struct{}{}:
+			defer func() { <-largePDF }()
+		case <-ctx.Done():
+			return fmt.Errorf("another large PDF is still being written: %w", ctx.Err())
+		}
+	}
 	for _, b := range reported {
 		file.warn(b.Message)
 	}
 	attach(w, pdf.ContentType, file.name+".pdf")
-	return pdf.WriteAvailable(w, file.statements...)
+	return plan.Write(w)
 }

@@ -35,7 +35,7 @@ func notice(s *statement.Statement, problem *TextError) []row {
 	text := fmt.Sprintf("The statement of %s for %s, with a total of %s %s, cannot be printed: %s contains the character %U, which this document's font "+
 		"does not have. The statement is valid, and available as a table, JSON or CSV.",
 		s.Addressee(), statement.MonthName(s.Period), statement.Grouped(s.Total), s.Currency, problem.Field, problem.Character)
-	return slices.Concat(rowsOf(body.with(headingStyle, escaped("Statement "+number(s)+" is not included"))), space(gutter), rowsOf(body.with(textStyle, escaped(text))))
+	return slices.Concat(rowsOf(body.with(headingStyle, "Statement "+number(s)+" is not included")), space(gutter), rowsOf(body.with(textStyle, text)))
 }
 
 func footer(s *statement.Statement, page, pages int) row {
@@ -118,13 +118,26 @@ func credits(s *statement.Statement) []row {
 	if len(s.Credits) == 0 {
 		return nil
 	}
-	name, granted, used, left := column{width: fromRight(2).x}, fromRight(2), fromRight(1), fromRight(0)
-	head := slices.Concat(rowsOf(granted.with(noteStyle, "Granted ("+s.Currency+")"), used.with(noteStyle, "Used on this statement"), left.with(noteStyle, "Left ("+s.Currency+")")),
-		space(pt), rule(heavyLine))
+	titles := []string{"Granted (" + s.Currency + ")", "Used on this statement", "Left (" + s.Currency + ")"}
+	if s.CreditExpired() {
+		titles = slices.Insert(titles, 2, "Expired ("+s.Currency+")")
+	}
+	last := length(len(titles) - 1)
+	var cells []cell
+	for i, title := range titles {
+		cells = append(cells, fromRight(last-length(i)).with(noteStyle, title))
+	}
+	head := slices.Concat(rowsOf(cells...), space(pt), rule(heavyLine))
 	rows := slices.Concat(space(16*pt), heading("Prepaid credit"), head)
 	for _, c := range s.Credits {
-		rows = append(rows, under(head, rowsOf(name.with(tableStyle, c.ID+" ("+c.Validity()+")"), granted.with(tableStyle, s.Money(c.Granted)),
-			used.with(tableStyle, statement.Grouped(s.Used(c.ID))), left.with(groupStyle, s.Money(c.Left))), gap(2*pt))...)
+		cells = []cell{
+			column{width: fromRight(last).x}.with(tableStyle, c.ID+" ("+c.Validity()+")"),
+			fromRight(last).with(tableStyle, s.Money(c.Granted)), fromRight(last-1).with(tableStyle, statement.Grouped(s.Used(c.ID))),
+		}
+		if s.CreditExpired() {
+			cells = append(cells, fromRight(1).with(tableStyle, s.Money(c.Expired)))
+		}
+		rows = append(rows, under(head, rowsOf(append(cells, fromRight(0).with(groupStyle, s.Money(c.Left)))...), gap(2*pt))...)
 	}
 	return rows
 }
@@ -138,7 +151,7 @@ func newTable(s *statement.Statement, printed [][]statement.Row) table {
 	var dates, quantity, unit, price, amount length
 	widen := func(width *length, text string, least, most length) {
 		if text != "" {
-			*width = min(max(*width, least, tableStyle.width(clean(text))), most)
+			*width = min(max(*width, least, tableStyle.width(escaped(text))), most)
 		}
 	}
 	for i, rows := range printed {
@@ -146,10 +159,11 @@ func newTable(s *statement.Statement, printed [][]statement.Row) table {
 		for _, r := range rows {
 			widen(&dates, r.Dates, 52*pt, 88*pt)
 			widen(&quantity, r.Quantity, 34*pt, 95*pt)
-			widen(&price, r.UnitPrice, 38*pt, 65*pt)
+			widen(&price, r.UnitPrice, 38*pt, 100*pt)
 			widen(&amount, r.Amount, 56*pt, 90*pt)
 		}
 	}
+	price = min(price, 250*pt-quantity-amount) // Leaves room for the description.
 	if quantity > 0 {
 		dates += gutter // Dates end, and quantities start, with digits.
 	}
@@ -219,6 +233,17 @@ func (t table) line(l *statement.Line, printed []statement.Row) (rows []row) {
 const closingNote = "This statement does not include tax, and is not a tax invoice. Dates are in UTC. " +
 	"Amounts are rounded so that they add up to the total, so one can differ slightly from quantity × unit price."
 
+const escapeNote = "A character that this document's font does not have is shown as its Unicode code point, in the form [U+…]. " +
+	"The statement's JSON and CSV have the original text."
+
+func closingNotes(s *statement.Statement) cell {
+	notes := body.with(noteStyle, closingNote)
+	if len(Escapes(s)) > 0 {
+		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, escapeNote})
+	}
+	return notes
+}
+
 func lineTable(s *statement.Statement) []row {
 	printed := make([][]statement.Row, len(s.Lines))
 	for i := range s.Lines {
@@ -238,5 +263,5 @@ func lineTable(s *statement.Statement) []row {
 	rows[len(rows)-1].keep = true // The total is never alone on a page.
 	return append(rows, under(head, space(2*pt), rule(heavyLine),
 		rowsOf(body.with(strongStyle, totalLabel(s)), column{width: bodyWidth, right: true}.with(strongStyle, statement.Grouped(s.Total)+" "+s.Currency)),
-		space(6*pt), rowsOf(body.with(noteStyle, closingNote)), gap(0))...)
+		space(6*pt), rowsOf(closingNotes(s)), gap(0))...)
 }

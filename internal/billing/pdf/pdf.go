@@ -24,11 +24,11 @@ const ContentType = "application/pdf"
 const ReasonTooManyPages = "TooManyPages"
 
 // The library holds a document in memory, about 75 kB per full page.
-const maxPages, linesPerPage = 3000, 40
+const maxPages = 3000
 
-// Write writes one document in which each statement starts a page. If a statement has text that
-// cannot be printed, it writes nothing and returns a [*TextError]. Several statements with more than
-// about 3,000 pages in all are a *bill.RefusalError.
+// Write writes one document in which each statement starts a page. If a statement fails [Check],
+// it writes nothing and returns a [*TextError]. Several statements with more than
+// 3,000 pages in all are a *bill.RefusalError.
 func Write(w io.Writer, statements ...statement.Statement) error {
 	for i := range statements {
 		if problems := Check(&statements[i]); len(problems) > 0 {
@@ -40,31 +40,52 @@ func Write(w io.Writer, statements ...statement.Statement) error {
 
 // WriteAvailable is like Write, but a statement that fails [Check] is replaced by a page that says why.
 func WriteAvailable(w io.Writer, statements ...statement.Statement) error {
+	plan, err := NewPlan(statements...)
+	if err != nil {
+		return err
+	}
+	return plan.Write(w)
+}
+
+// A Plan is a document whose size is known before it takes up memory.
+type Plan struct {
+	Pages int
+
+	statements []statement.Statement
+}
+
+// NewPlan counts the pages that [WriteAvailable] writes, and refuses too many like [Write].
+func NewPlan(statements ...statement.Statement) (Plan, error) {
 	if len(statements) == 0 {
-		return errors.New("cannot write a PDF without statements")
+		return Plan{}, errors.New("cannot write a PDF without statements")
 	}
-	var estimate int
-	for i := range statements {
-		estimate += 1 + len(statements[i].Lines)/linesPerPage
-	}
-	if estimate > maxPages && len(statements) > 1 {
-		return bill.Refuse(bill.Blocker{Reason: ReasonTooManyPages, Subject: fmt.Sprint(len(statements), " statements"), Message: fmt.Sprintf(
-			"One PDF would have about %d pages, and the limit is %d. Select fewer, or write one file each with kubectl finops statements --dir.", estimate, maxPages)})
-	}
-	d := newDocument(statements)
+	p := Plan{statements: statements}
 	for _, s := range statements {
-		var rows []row
-		if problems := Check(&s); len(problems) > 0 {
-			rows = notice(&s, problems[0])
-		} else {
-			s.Lines = slices.Clone(s.Lines)
-			s.Describe()
-			rows = layOut(&s)
+		if p.Pages += len(pagesOf(s)); p.Pages > maxPages && len(statements) > 1 {
+			return Plan{}, bill.Refuse(bill.Blocker{Reason: ReasonTooManyPages, Subject: fmt.Sprint(len(statements), " statements"), Message: fmt.Sprintf(
+				"One PDF would have more than %d pages, which is the limit. Select fewer, or write one file each with kubectl finops statements --dir.", maxPages)})
 		}
-		pages := paginate(rows)
+	}
+	return p, nil
+}
+
+func pagesOf(s statement.Statement) [][]row {
+	if problems := Check(&s); len(problems) > 0 {
+		return paginate(notice(&s, problems[0]))
+	}
+	s.Lines = slices.Clone(s.Lines)
+	s.Describe()
+	return paginate(layOut(&s))
+}
+
+// Write writes the document.
+func (p Plan) Write(w io.Writer) error {
+	d := newDocument(p.statements)
+	for _, s := range p.statements {
+		pages := pagesOf(s)
 		for i, page := range pages {
 			d.addPage(page, footer(&s, i+1, len(pages)))
-			if i == 0 && len(statements) > 1 {
+			if i == 0 && len(p.statements) > 1 {
 				d.Bookmark(escaped(number(&s)+" "+s.Addressee()), 0, 0)
 			}
 		}

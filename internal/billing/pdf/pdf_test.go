@@ -66,7 +66,7 @@ func issued(currency string, lines ...statement.Line) statement.Statement {
 		Number: "INV-000042", Period: "2027-01", ClosedAt: new(day(33)), Currency: currency, Digits: statement.MinorDigits(currency), Lines: lines,
 		Issuer: "Platform Services GmbH", IssuerDetails: statement.IssuerDetails{Address: []string{"Königstraße 1", "70173 Stuttgart"}, Email: "billing@example.com", TaxID: "DE123456789"},
 	}
-	s.Namespace, s.Tenant = "payments", "globex"
+	s.Namespace, s.Tenant, s.Detailed = "payments", "globex", true
 	if err := s.Recompute(); err != nil {
 		panic(err)
 	}
@@ -102,6 +102,22 @@ func contract() statement.Statement {
 	s.BillTo = &statement.BillTo{Name: "Nguye\u0302\u0303n & Dvořák s.r.o.", Address: []string{"Οδός Αθηνάς 5", "София, България"}, Reference: "PO-77 (Q1)", CostCenter: "4100"}
 	s.CustomMeters = []meter.Custom{{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}}
 	s.Credits = []statement.Balance{{ID: "starter", Granted: 1000e6, Until: "2027-06"}, {ID: "renewal", Granted: 12000e6, Left: 12000e6, From: "2027-02"}}
+	return s
+}
+
+// explained has the rows that need a note.
+func explained() statement.Statement {
+	storage := usage("db", "storage/\u9ad8\u901f", price(1, 32, "372000", "0.000134408602150537"))
+	storage.MonthlyPrices = []*decimal.Decimal{new(number("0.1"))}
+	fee := usage("db", meter.Subscription, price(1, 32, "1", "100"))
+	fee.FeePeriod, fee.Ended = "1mo", statement.Ending{At: day(11), MinimumTerm: true}
+	discount := line("", statement.Discount, "", -10e6, statement.LineDetails{Percent: number("10"), Base: 350e6, Earlier: -30e6, OtherLines: 5e6})
+	discount.Period, discount.TermID = "2026-12", "loyalty"
+	prepaid := line("", statement.Prepaid, "", -140e6, statement.LineDetails{})
+	prepaid.TermID = "starter"
+	s := issued("EUR", storage, usage("db", "calls", price(1, 32, "9000000000", "0.000001234567890123")), fee, credit("db", "CPU rate fixed ✅", -5e6), discount, prepaid)
+	s.CustomMeters = []meter.Custom{{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}, {Name: "calls", Unit: "\u56de"}}
+	s.Credits = []statement.Balance{{ID: "starter", Granted: 1000e6, Expired: 860e6, Until: "2027-01"}}
 	return s
 }
 
@@ -186,6 +202,11 @@ func TestText(t *testing.T) {
 			"|Outage on 12 January (reference inc-4711)|", "|Tier above 5,000: 6,000 at 80% of the price.|", "|10% of 441.50.|",
 			"|Shortfall to the monthly minimum|102.65|500.00|Paid from prepaid credit|-300.00|200.00|Credits|-25.00|175.00|", "|starter (until June 2027)|1,000.00|300.00|0.00|",
 		}},
+		"Explained": {explained(), []string{
+			"[U+9AD8][U+901F]", "|[U+56DE]|0.000001234568|", "|CPU rate fixed [U+2705] (reference inc-4711)|", "is shown as its Unicode code point",
+			"|372,000|GiB-hours|0.0001344|50.00|The unit price equals 0.10 per month of 744 hours.|", "|Ended 11 Jan 2027; minimum term.|",
+			"|Expired (EUR)|Left (EUR)|", "|1,000.00|140.00|860.00|0.00|",
+		}},
 		"Yen":      {issued("JPY", usage("plan", meter.CPUHour, price(1, 32, "250000.4", "4.5"))), []string{"|250,000.40|core-hours|4.5|1,125,002|", "|1,125,002 JPY|"}},
 		"Dinar":    {issued("KWD", usage("plan", meter.CPUHour, price(1, 32, "10.12345", "2"))), []string{"|10.1235|core-hours|2.000|20.247|"}},
 		"Negative": {issued("EUR", credit("plan", "Refund", -123456e6)), []string{"|Total credit to you, without tax|-123,456.00 EUR|"}},
@@ -242,22 +263,35 @@ func TestUnprintableText(t *testing.T) {
 			t.Errorf("%q: got %v and %d bytes", name, err, document.Len())
 		}
 	}
-	if s := issued("EUR", credit("plan", "“Łódź” – İğ\tß\u00ad € ½\u00a0₫ №5 Ґї\u2011ў", -1e6)); pdf.Check(&s) != nil {
-		t.Error(pdf.Check(&s))
+	if s := issued("EUR", credit("plan", "“Łódź” – İğ\tß\u00ad € ½\u00a0₫ №5 Ґї\u2011ў", -1e6)); pdf.Escapes(&s) != nil {
+		t.Error(pdf.Escapes(&s))
 	}
 
+	refused := short()
+	refused.BillTo = &statement.BillTo{Name: "\u969c"}
+	deleted, earlier := refused, refused
+	deleted.AccountDeleted, earlier.Detailed, earlier.Issuer = true, false, "\u5bb3"
+	wantTexts(t, pages(t, write(t, deleted))[0], "|[U+969C]|", "code point")
+	wantTexts(t, pages(t, write(t, earlier))[0], "|[U+969C]|", "|[U+5BB3]|", "code point")
+
 	var document bytes.Buffer
-	if err := pdf.WriteAvailable(&document, issued("EUR", credit("plan", "\u969c\u5bb3", -1e6)), short()); err != nil {
+	if err := pdf.WriteAvailable(&document, refused, short()); err != nil {
 		t.Fatal(err)
 	}
 	got := pages(t, document.Bytes())
-	wantTexts(t, got[0], "|Statement INV-000042 is not included|", "inc-4711", "U+969C")
+	wantTexts(t, got[0], "|Statement INV-000042 is not included|", "billTo.name", "U+969C")
 	wantTexts(t, got[1], "|97.94 EUR|")
 }
 
 func TestPageLimit(t *testing.T) {
+	// Two lines that need several pages.
+	s := longNames()
+	each := len(pages(t, write(t, s)))
+	if plan, err := pdf.NewPlan(s, s); err != nil || each < 2 || plan.Pages != 2*each {
+		t.Fatalf("got %d pages and %v, want twice %d", plan.Pages, err, each)
+	}
 	var document bytes.Buffer
-	err := pdf.Write(&document, slices.Repeat([]statement.Statement{short()}, 3001)...)
+	err := pdf.Write(&document, slices.Repeat([]statement.Statement{s}, 3000/each+1)...)
 	if refusal, ok := errors.AsType[*bill.RefusalError](err); !ok || refusal.Blockers[0].Reason != pdf.ReasonTooManyPages || document.Len() > 0 {
 		t.Errorf("got %v and %d bytes", err, document.Len())
 	}

@@ -40,7 +40,7 @@ func (s style) width(text string) length {
 
 // wrap breaks text at spaces, and a word that is too long after a slash, hyphen or comma, or else anywhere.
 func (s style) wrap(text string, width length) (lines []string) {
-	for text = strings.Join(strings.Fields(clean(text)), " "); text != ""; {
+	for text = strings.Join(strings.Fields(escaped(text)), " "); text != ""; {
 		end := len(text)
 		if s.width(text) > width {
 			end = s.fitting(text, width)

@@ -105,29 +105,59 @@ func (e *TextError) Problem() string {
 	return fmt.Sprintf("%s contains %#U, and the PDF's font has only Latin, Greek and Cyrillic letters and common symbols", e.Field, e.Character)
 }
 
-// Check returns an error for each distinct text of a statement that cannot be printed.
-func Check(s *statement.Statement) (problems []*TextError) {
+// CheckText returns an error if text has a character that the font lacks.
+func CheckText(field, text string) *TextError {
+	for _, r := range clean(text) {
+		if !printable(r) {
+			return &TextError{Field: field, Text: text, Character: r}
+		}
+	}
+	return nil
+}
+
+// Check returns an error for each distinct text that keeps a statement from being printed. Only
+// the issuer and the customer do, and only if they could be corrected before the close.
+func Check(s *statement.Statement) []*TextError {
+	refused, _ := unprintable(s)
+	return refused
+}
+
+// Escapes returns the other texts with characters that the font lacks. These print as code points.
+func Escapes(s *statement.Statement) []*TextError {
+	_, escapes := unprintable(s)
+	return escapes
+}
+
+func unprintable(s *statement.Statement) (refused, escapes []*TextError) {
+	list := &refused
 	check := func(field string, texts ...string) {
 		for _, text := range texts {
-			for _, r := range clean(text) {
-				if !printable(r) && !slices.ContainsFunc(problems, func(e *TextError) bool { return e.Text == text }) {
-					problems = append(problems, &TextError{Statement: cmp.Or(string(s.Number), "of "+s.Addressee()), Field: field, Text: text, Character: r})
-				}
+			if e := CheckText(field, text); e != nil && !slices.ContainsFunc(*list, func(e *TextError) bool { return e.Text == text }) {
+				e.Statement = cmp.Or(string(s.Number), "of "+s.Addressee())
+				*list = append(*list, e)
 			}
 		}
 	}
-	to := cmp.Or(s.BillTo, &statement.BillTo{})
-	check("the number", string(s.Number))
+	if s.ClosedAt != nil && !s.Detailed { // Its close gave no warning.
+		list = &escapes
+	}
 	check("the issuer", s.Issuer)
 	check("the issuer's address", s.IssuerDetails.Address...)
 	check("the issuer's email address", s.IssuerDetails.Email)
 	check("the issuer's tax ID", s.IssuerDetails.TaxID)
-	check("the account or namespace", s.Addressee(), s.Tenant)
+	if s.AccountDeleted {
+		list = &escapes
+	}
+	to := cmp.Or(s.BillTo, &statement.BillTo{})
 	check("billTo.name", to.Name)
 	check("billTo.address", to.Address...)
 	check("billTo.reference", to.Reference)
 	check("billTo.costCenter", to.CostCenter)
-	for _, m := range s.CustomMeters {
+
+	list = &escapes
+	check("the number", string(s.Number))
+	check("the account or namespace", s.Addressee(), s.Tenant)
+	for _, m := range s.CustomMeters { // The meter may be deleted, and its unit is immutable.
 		check("the display name of CustomMeter "+string(m.Name), m.Title)
 		check("the unit of CustomMeter "+string(m.Name), m.Unit)
 	}
@@ -144,5 +174,5 @@ func Check(s *statement.Statement) (problems []*TextError) {
 			check("the reason of adjustment "+string(l.AdjustmentID), l.Reason)
 		}
 	}
-	return problems
+	return refused, escapes
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/pdf"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -85,6 +86,9 @@ type operation interface {
 
 // book stores the rows of an operation, unless its id is already in use.
 func (b Booking) book(ctx context.Context, store *report.Store, op operation) (BookingResult, error) {
+	if e := pdf.CheckText("--reason", b.Reason); e != nil {
+		b.warn(fmt.Sprintf("%s; the statement's PDF will show [%U] in its place, and a booked reason cannot be changed", e.Problem(), e.Character))
+	}
 	var result BookingResult
 	err := write(ctx, store, b.Scope, b.DryRun, func(snap *report.Snapshot) (err error) {
 		if result.Adjustments, err = adjustmentsWithID(ctx, snap, b.ID); err != nil {

@@ -18,7 +18,7 @@ import (
 var csvHeader = []string{
 	"number", "billingPeriod", "closedAt", "issuer", "namespace", "namespaceUid", "currency",
 	"line", "name", "uid", "period", "kind", "meter", "adjustmentId", "offering", "exact", "amount", "class", "account", "termId",
-	"description", "serviceFrom", "serviceTo", "quantity", "unit", "unitPrice", "reason", "notes", "creditLeft",
+	"description", "serviceFrom", "serviceTo", "quantity", "unit", "unitPrice", "reason", "notes", "creditLeft", "creditExpired",
 	"customer", "customerAddress", "reference", "costCenter", "tenant", "issuerAddress", "issuerEmail", "issuerTaxId",
 }
 
@@ -73,10 +73,10 @@ func csvWidth(all []statement.Statement) int {
 	return width
 }
 
-// detailCells returns the columns from description to creditLeft. A line with several prices
+// detailCells returns the columns from description to creditExpired. A line with several prices
 // has its whole quantity, and lists the prices in its notes.
 func detailCells(s *statement.Statement, l *statement.Line) []string {
-	var from, to, quantity, price, left string
+	var from, to, quantity, price, left, expired string
 	var notes []string
 	if len(l.Prices) > 0 {
 		var sum decimal.Decimal
@@ -95,9 +95,9 @@ func detailCells(s *statement.Statement, l *statement.Line) []string {
 	}
 	for _, c := range s.Credits {
 		if l.Kind == statement.Prepaid && c.ID == l.TermID {
-			left = c.Left.Decimal()
+			left, expired = c.Left.Decimal(), c.Expired.Decimal()
 		}
 	}
 	text := bill.SafeCell
-	return []string{text(l.Description), from, to, quantity, text(l.Unit), price, text(l.Reason), text(strings.Join(append(notes, l.Notes...), " ")), left}
+	return []string{text(l.Description), from, to, quantity, text(l.Unit), price, text(l.Reason), text(strings.Join(append(notes, l.Notes...), " ")), left, expired}
 }

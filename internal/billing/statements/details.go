@@ -53,6 +53,7 @@ func (d *draft) addDetails(ctx context.Context, snap *report.Snapshot) error {
 		}
 		s.Detailed, s.Tenant, s.CustomMeters = true, d.tenant(s), customMeters(s, catalog)
 		if account := d.contracts.Account(s.AccountUID); account != nil {
+			s.AccountDeleted = !account.DeletedAt.IsZero()
 			if s.Credits, err = balances(s, account, drawn); err != nil {
 				return err
 			}
@@ -69,12 +70,18 @@ func (d directory) contractDetails(e settlement.Explanation, s *statement.Statem
 	})
 }
 
-// tenant returns the tenant label that a namespace had in the newest Subscription version of its statement.
+// tenant returns the tenant label that a namespace had in the newest Subscription version that the
+// month's charges cover. Other lines count only without such charges, because an adjustment has
+// the version of the day on which it was booked.
 func (d directory) tenant(s *statement.Statement) string {
 	if s.AccountUID != "" || len(s.Lines) == 0 {
 		return ""
 	}
-	newest := slices.MaxFunc(s.Lines, func(a, b statement.Line) int { return cmp.Compare(a.VersionID, b.VersionID) })
+	lines := slices.DeleteFunc(slices.Clone(s.Lines), func(l statement.Line) bool { return l.Kind != statement.Charge || l.Period != s.Period })
+	if len(lines) == 0 {
+		lines = s.Lines
+	}
+	newest := slices.MaxFunc(lines, func(a, b statement.Line) int { return cmp.Compare(a.VersionID, b.VersionID) })
 	return cmp.Or(d.versions[newest.VersionID], &bill.Version{}).Tenant
 }
 
@@ -105,17 +112,17 @@ func drawnThrough(ctx context.Context, snap *report.Snapshot, month bill.Period)
 	})
 }
 
-// balances returns the account's credits that the statement uses, or that are neither used up nor expired.
+// balances returns the account's credits that the statement uses, or that are not used up and can pay its month or a later one.
 func balances(s *statement.Statement, account *contract.Account, drawn map[contract.CreditKey]money.Micros) (all []statement.Balance, _ error) {
 	for _, c := range account.Credits {
 		granted, err := c.Micros()
 		if err != nil {
 			return nil, err
 		}
-		left := max(0, granted-drawn[contract.CreditKey{AccountUID: account.UID, ID: c.ID, Currency: c.Currency}])
+		taken := drawn[contract.CreditKey{AccountUID: account.UID, ID: c.ID, Currency: c.Currency}]
 		used := slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Kind == statement.Prepaid && l.TermID == c.ID })
-		if c.Currency == s.Currency && (used || left > 0 && !c.EndsBefore(bill.MonthNamed(s.Period))) {
-			all = append(all, statement.Balance{ID: c.ID, Granted: bill.Micros(granted), Left: bill.Micros(left), From: c.From, Until: c.Until})
+		if c.Currency == s.Currency && (used || taken < granted && !c.EndsBefore(bill.MonthNamed(s.Period))) {
+			all = append(all, statement.Balance{ID: c.ID, Granted: bill.Micros(granted), From: c.From, Until: c.Until}.After(s.Period, bill.Micros(taken)))
 		}
 	}
 	slices.SortFunc(all, func(a, b statement.Balance) int { return cmp.Compare(a.ID, b.ID) })

@@ -2,8 +2,11 @@ package statements_test
 
 import (
 	"bytes"
+	"encoding/csv"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -189,13 +193,107 @@ func TestFeeDetails(t *testing.T) {
 	fee("daily", `"tickAlignment": "DayBoundary", "period": "1"`, at("2027-01-30T12"), active, charges{Hour: at("2027-01-30T23"), Micros: 15_500_000}, last)
 	fee("ended", `"tickAlignment": "MonthBoundary", "period": "1", "proration": "Exact"`, at("2026-12"), at("2027-01-11"), first, charges{Hour: last.Hour, Micros: 10 * unit})
 	fee("full", `"tickAlignment": "MonthBoundary", "period": "1"`, at("2026-12"), at("2027-01-11"), first, last)
+	fee("minimum", `"tickAlignment": "MonthBoundary", "period": "1", "minPeriods": 3, "billMinPeriods": true`, at("2026-12"), at("2026-12-11"), first, last)
 	fee("quarterly", `"tickAlignment": "MonthBoundary", "period": "3"`, at("2026-08"), active, first, last)
 	f.want(shown(f.close(closeRequest("2027-01", statements.Waivable...)).Statements), "default-000001 to a",
 		"Subscription fee, 30–31 Jan 2027: 1.50 days × 31.00 = 46.50", "Prorated for the time from 30 Jan 2027 12:00 to 1 Feb 2027 00:00 UTC.",
 		"Subscription fee, 1–10 Jan 2027: 0.3226 month × 31.00 = 10.00", "Prorated for the time from 1 Jan 2027 00:00 to 11 Jan 2027 00:00 UTC.",
-		"Subscription fee, 1–31 Jan 2027: 1 month × 31.00 = 31.00", "Subscription fee, 1 Nov 2026 – 31 Jan 2027: 1 × 3 months × 31.00 = 31.00",
-		"charge 118.50 → 118.50")
+		"Subscription fee, 1–31 Jan 2027: 1 month × 31.00 = 31.00", "Ended 11 Jan 2027; last period charged in full.",
+		"Subscription fee, 1–31 Jan 2027: 1 month × 31.00 = 31.00", "Ended 11 Dec 2026; minimum term.",
+		"Subscription fee, 1 Nov 2026 – 31 Jan 2027: 1 × 3 months × 31.00 = 31.00",
+		"charge 149.50 → 149.50")
 	f.want(f.differences())
+
+	f.Run(t, `ALTER TABLE statement_lines DISABLE TRIGGER ALL; UPDATE statement_lines SET details = details #- '{ended,minimumTerm}'`)
+	if got := f.differences(); len(got) != 1 || !strings.Contains(got[0], "line 4 with the details") {
+		t.Errorf("got %q, want a difference in line 4", got)
+	}
+}
+
+func TestChangesAfterTheMonth(t *testing.T) {
+	f := newFixture(t)
+	s := f.Subscription(subscription{
+		Namespace: "a", Name: "web", NamespaceLabels: billingtest.Tenant("acme"), ActivatedAt: at("2027-01"),
+		Fee: `{"tickAlignment": "MonthBoundary", "period": "1", "priceMicros": 31000000, "proration": "Exact", "minPeriods": 1, "billMinPeriods": true}`,
+	})
+	f.Charge(s, charges{Hour: at("2027-01"), Quantity: "0", UnitPrice: 31 * unit}, charges{Hour: at("2027-01-31T23"), UnitPrice: 31 * unit, Micros: 31 * unit})
+	s.NamespaceLabels = billingtest.Tenant("globex")
+	f.Subscription(s)
+	f.adjust(credit("inc-1", "a/web", "2027-01", -unit))
+	f.want(shown(f.close(closeRequest("2027-01", statements.Waivable...)).Statements)[:1], "default-000001 to acme")
+
+	s.DeactivatedAt = at("2027-01-11")
+	f.Subscription(s)
+	f.adjust(credit("inc-2", "a/web", "2027-01", -unit))
+	f.want(shown(f.close(closeRequest("2027-02", statements.Waivable...)).Statements)[:1], "default-000002 to globex")
+	f.want(f.differences())
+}
+
+func TestDifferenceBesideARerating(t *testing.T) {
+	f := newFixture(t)
+	f.Account(account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "10"}]`})
+	const fee = `{"tickAlignment": "MonthBoundary", "period": "1", "priceMicros": %d}`
+	s := f.Subscription(subscription{
+		Namespace: "a", Name: "app", NamespaceLabels: billingtest.Tenant("acme"), Offering: "catalogue/plan", ActivatedAt: at("2026-12"), Fee: fmt.Sprintf(fee, 300*unit),
+	})
+	f.Charge(s, charges{Hour: at("2027-01"), Quantity: "0", UnitPrice: 300 * unit}, charges{Hour: at("2027-01-31T23"), UnitPrice: 300 * unit, Micros: 300 * unit})
+	f.close(closeRequest("2027-01", statements.Waivable...))
+	prices, err := whatif.ParsePrices(fmt.Appendf(nil, `apiVersion: finops.stakater.com/v1alpha1
+kind: Offering
+metadata: {namespace: catalogue, name: plan}
+spec: {pricing: {subscriptionFee: `+fee+`}}`, 250*unit))
+	f.must(err)
+	_, err = statements.Rerate(t.Context(), f.Store, statements.RerateRequest{
+		Booking: statements.Booking{ID: "fix", Reason: "Wrong rate", Now: at("2027-02-10")}, Month: period("2027-01"), Prices: prices, MaxAmount: 1000 * unit,
+	})
+	f.must(err)
+	f.member("b", "acme", "[]", cpu("2027-01-25", 10))
+	const want = "Discount: contract, Jan 2027: -10.00\n10% of 350.00.\nThe amounts of January 2027 have changed. " +
+		"This is the difference from the -30.00 billed before and the 5.00 elsewhere on this statement."
+	if got := strings.Join(shown(f.close(closeRequest("2027-02", statements.Waivable...)).Statements), "\n"); !strings.Contains(got, want) {
+		t.Errorf("February lacks %q:\n%s", want, got)
+	}
+	f.want(f.differences())
+}
+
+func TestMonthlyPrices(t *testing.T) {
+	f := newFixture(t)
+	f.CustomMeter(meter.Custom{Name: "storage", Unit: "GiB-hours"}, at("2027-01"))
+	book := f.CustomBook(`[{"meter": "storage", "price": "0.08", "perMonth": true}, {"meter": "storage", "class": "hdd", "price": "0.0001"}]`)
+	// The margins are 25% and 30%.
+	f.subscribe("a", "db", charges{Hour: at("2027-01-10"), Meter: "storage/hdd", Quantity: "1000", ExactPrice: "125", Micros: 125_000, BookID: book},
+		charges{Hour: at("2027-01-10"), Meter: "storage/ssd", Quantity: "7440000", ExactPrice: "134.408602150537", Micros: 1000 * unit, BookID: book},
+		charges{Hour: at("2027-01-10"), Meter: "storage/tape", Quantity: "7440", ExactPrice: "134.408602150537", Micros: unit, BookID: book},
+		charges{Hour: at("2027-01-11"), Meter: "storage/tape", Quantity: "7440", ExactPrice: "139.784946236559", Micros: 1_040_000, BookID: book})
+	f.close(closeRequest("2027-01", statements.Waivable...))
+	f.want(shown(f.list(report.Scope{}, "2027-01")), "default-000001 to a",
+		"storage (hdd), 10 Jan 2027: 1,000 GiB-hours × 0.000125 = 0.13",
+		"storage (ssd), 10 Jan 2027: 7,440,000 GiB-hours × 0.000134409 = 1,000.00", "The unit price equals 0.10 per month of 744 hours.",
+		"storage (tape), 10 Jan 2027: 7,440 GiB-hours × 0.0001344 = 1.00", "storage (tape), 11 Jan 2027: 7,440 GiB-hours × 0.0001398 = 1.04",
+		"The unit price for 10 Jan 2027 equals 0.10 per month of 744 hours.", "The unit price for 11 Jan 2027 equals 0.104 per month of 744 hours.",
+		"charge 1002.17 → 1002.17")
+	f.want(f.differences())
+}
+
+func TestExpiredCredit(t *testing.T) {
+	f := newFixture(t)
+	f.Account(account{Name: "acme", Terms: `"credits": [{"id": "starter", "amount": "1000", "currency": "EUR", "until": "2027-01"}]`})
+	f.member("acme-a", "acme", "[]", charges{Hour: at("2027-01-10"), Micros: 400 * unit})
+	f.close(closeRequest("2027-01", statements.Waivable...))
+	stored := f.list(report.Scope{}, "2027-01")
+	encoded, err := json.Marshal(stored[0].Credits)
+	f.must(err)
+	f.want([]string{string(encoded)}, `[{"id":"starter","grantedMicros":"1000000000","leftMicros":"0","until":"2027-01","expiredMicros":"600000000"}]`)
+	var file bytes.Buffer
+	f.must(statements.WriteCSV(&file, stored))
+	records, err := csv.NewReader(&file).ReadAll()
+	f.must(err)
+	left := slices.Index(records[0], "creditLeft")
+	f.want(slices.Concat(records[0][left:left+2], records[2][left:left+2]), "creditLeft", "creditExpired", "0.000000", "600.000000")
+	f.want(f.differences())
+
+	f.Run(t, `ALTER TABLE statements DISABLE TRIGGER ALL; UPDATE statements SET details = details #- '{credits,0,expiredMicros}'`)
+	f.want(f.differences(), "statements of 2027-01: default-000001 shows 0 micros of credit starter as expired; the adjustments give 600000000")
 }
 
 func TestIssuerAndPrefixCarryOver(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
@@ -31,6 +33,14 @@ type chargeKey struct {
 type priceList struct {
 	prices map[chargeKey][]statement.Price // With the hours of the charges, and fees in whole periods.
 	fees   map[string]fee                  // By Subscription uid.
+
+	perMonth map[chargeHour]bool // Of the first hours of prices: whether the rate was per month.
+}
+
+type chargeHour struct {
+	uid    string
+	source meter.Name
+	hour   int64 // In Unix seconds.
 }
 
 type fee struct {
@@ -54,8 +64,71 @@ func readPrices(ctx context.Context, snap *report.Snapshot, charges []chargeSum,
 		key := chargeKey{l.UID, l.Period, l.Currency, l.Meter}
 		list.prices[key] = addPrice(list.prices[key], c)
 	}
+	if list.perMonth, err = list.readPerMonth(ctx, snap); err != nil {
+		return priceList{}, err
+	}
 	list.fees, err = readFees(ctx, snap)
 	return list, err
+}
+
+// readPerMonth reads one charge per price of a custom meter, because sums do not name their PriceBook.
+func (list priceList) readPerMonth(ctx context.Context, snap *report.Snapshot) (map[chargeHour]bool, error) {
+	var uids, sources []string
+	var hours []time.Time
+	for key, prices := range list.prices {
+		for i := 0; key.source.Custom() && i < len(prices); i++ {
+			uids, sources, hours = append(uids, key.uid), append(sources, string(key.source)), append(hours, prices[i].From)
+		}
+	}
+	perMonth := map[chargeHour]bool{}
+	if len(uids) == 0 {
+		return perMonth, nil
+	}
+	books, err := postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	type row struct {
+		UID    string
+		Source meter.Name
+		Hour   time.Time
+		BookID int64
+	}
+	q := snap.Query("the PriceBooks of the charges", sqlFile("charge_books"), pgx.NamedArgs{"uids": uids, "sources": sources, "hours": hours})
+	return perMonth, postgres.Each(ctx, snap.Tx, q, func(r *row) error {
+		rate, _ := books[r.BookID].Custom.Lookup(r.Source)
+		perMonth[chargeHour{r.UID, r.Source, r.Hour.Unix()}] = rate.PerMonth
+		return nil
+	})
+}
+
+// monthlyPrices returns [statement.LineDetails.MonthlyPrices].
+func (list priceList) monthlyPrices(l *statement.Line, prices []statement.Price) (monthly []*decimal.Decimal) {
+	for i, p := range prices {
+		if p.UnitPrice == nil || !list.perMonth[chargeHour{l.UID, l.Source(), p.From.Unix()}] {
+			continue
+		}
+		if monthly == nil {
+			monthly = make([]*decimal.Decimal, len(prices))
+		}
+		monthly[i] = new(monthlyPrice(*p.UnitPrice, bill.MonthNamed(l.Period)))
+	}
+	return monthly
+}
+
+// monthlyPrice returns the shortest price per month that gives a unit price, which was truncated
+// when it was stored. Unlike the PriceBook's rate, it includes the margin.
+func monthlyPrice(unitPrice decimal.Decimal, month bill.Period) decimal.Decimal {
+	const storedDecimals = 18
+	hours := decimal.FromInt(int64(month.To.Sub(month.From) / hour.Length))
+	least, width := unitPrice.Mul(hours), decimal.FromBig(big.NewInt(1), -storedDecimals).Mul(hours)
+	middle := new(big.Rat).Add(least.Rat(), new(big.Rat).Quo(width.Rat(), big.NewRat(2, 1)))
+	for decimals := range storedDecimals {
+		if price, _ := decimal.Parse(middle.FloatString(decimals)); price.Cmp(least) >= 0 && price.Cmp(least.Add(width)) < 0 {
+			return price
+		}
+	}
+	return least
 }
 
 func addPrice(prices []statement.Price, c *chargeSum) []statement.Price {
@@ -109,6 +182,7 @@ func (list priceList) details(currency string, l *statement.Line) statement.Line
 		return cmp.Or(a.From.Compare(b.From), a.To.Compare(b.To), comparePrices(a, b))
 	})
 	if l.Source() != meter.Subscription {
+		d.MonthlyPrices = list.monthlyPrices(l, d.Prices)
 		return d
 	}
 	// A fee has a row in every hour, even if no period ends in it.
@@ -125,9 +199,19 @@ func (list priceList) details(currency string, l *statement.Line) statement.Line
 		if known {
 			d.FeePeriod = f.Period.String()
 			p.From, p.To = f.paidFor(p.From, p.To)
+			d.Ended = cmp.Or(d.Ended, f.endingBefore(p.To))
 		}
 	}
 	return d
+}
+
+// endingBefore returns the deactivation if the terms charge the time from it until end.
+func (f fee) endingBefore(end time.Time) statement.Ending {
+	at, schedule := f.DeactivatedAt.Truncate(time.Second).UTC(), f.Apply(f.ActivePeriod)
+	if !f.Ended() || !at.Before(earliest(end, schedule.PaidUntil())) {
+		return statement.Ending{}
+	}
+	return statement.Ending{At: at, MinimumTerm: f.BillMinPeriods && !schedule.MinPeriodsPassed(at)}
 }
 
 func (f fee) proration() statement.Proration {

@@ -41,12 +41,20 @@ func (c closeCheck) checkDetails(ctx context.Context, snap *report.Snapshot, d d
 			}
 		}
 		for _, b := range s.Credits {
-			if left := max(0, b.Granted-bill.Micros(drawn[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}])); left != b.Left {
-				c.reportf("%s shows %d micros left of credit %s; the adjustments leave %d", s.Number, b.Left, b.ID, left)
-			}
+			c.checkBalance(s, b, bill.Micros(drawn[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}]))
 		}
 	}
 	return nil
+}
+
+func (c closeCheck) checkBalance(s *statement.Statement, b statement.Balance, drawn bill.Micros) {
+	want := b.After(s.Period, drawn)
+	if b.Left != want.Left {
+		c.reportf("%s shows %d micros left of credit %s; the adjustments leave %d", s.Number, b.Left, b.ID, want.Left)
+	}
+	if b.Expired != want.Expired {
+		c.reportf("%s shows %d micros of credit %s as expired; the adjustments give %d", s.Number, b.Expired, b.ID, want.Expired)
+	}
 }
 
 func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list priceList, dropped bool) {
@@ -66,6 +74,9 @@ func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list 
 		list.fees = nil
 	}
 	want := list.details(s.Currency, l)
+	if l.Ended.At.IsZero() { // So can a deactivation.
+		want.Ended = statement.Ending{}
+	}
 	if l.Source() == meter.Subscription && len(want.Prices) == len(l.Prices) && list.fees[l.UID].Ended() {
 		// A deactivation that was recorded after the close can have an earlier date.
 		for i, p := range l.Prices {

@@ -133,7 +133,7 @@ interface Statement {
   issuerDetails?: { address?: string[]; email?: string; taxId?: string };
   tenant?: string;
   steps?: { description: string; amount: string; subtotal: string }[];
-  credits?: { id: string; grantedMicros: string; leftMicros: string; until?: string }[];
+  credits?: { id: string; grantedMicros: string; leftMicros: string; expiredMicros?: string; until?: string }[];
   account?: string;
   billTo?: { name?: string; address?: string[]; reference?: string; costCenter?: string; email?: string[] };
   currency: string;

@@ -143,7 +143,7 @@ func TestMonthEndOutput(t *testing.T) {
 
 	records := strings.Split(runPlugin(t, db.DSN, "statements", "-o", "csv").wantCode(t, 0).stdout, "\r\n")
 	wantEqual(t, "default-000001,2027-01,2027-02-03T12:00:00Z,'=1+1,acme,,EUR,2,acme-web,"+web.UID+",2027-01,credit,,c1,catalogue/standard,-1.500000,-1.50"+
-		",,,,Credit,,,,,,Outage,Outage (reference c1),,acme,,,,,,,", records[2])
+		",,,,Credit,,,,,,Outage,Outage (reference c1),,,acme,,,,,,,", records[2])
 }
 
 // A re-rating books the difference that other prices make to a month, minus what earlier

@@ -156,9 +156,9 @@ func writeStatement(w io.Writer, s *statement.Statement) {
 	}
 	if len(s.Credits) > 0 {
 		fmt.Fprintln(w)
-		t := newTable("PREPAID CREDIT", "VALID", "GRANTED", "USED", "LEFT")
+		t := newTable("PREPAID CREDIT", "VALID", "GRANTED", "USED", "EXPIRED", "LEFT")
 		for _, c := range s.Credits {
-			t.row(c.ID, c.Validity(), ungrouped(s.Money(c.Granted)), number(s.Used(c.ID)), ungrouped(s.Money(c.Left)))
+			t.row(c.ID, c.Validity(), ungrouped(s.Money(c.Granted)), number(s.Used(c.ID)), ungrouped(s.Money(c.Expired)), ungrouped(s.Money(c.Left)))
 		}
 		t.write(w)
 	}

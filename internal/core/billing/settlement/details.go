@@ -69,7 +69,8 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 	if l.Kind == statement.Terms {
 		key.payer, key.source = l.UID, l.Source()
 	}
-	d := statement.LineDetails{Earlier: bill.Micros(e.due[key]) - l.Exact}
+	d := statement.LineDetails{OtherLines: otherLines(s, l)}
+	d.Earlier = bill.Micros(e.due[key]) - l.Exact - d.OtherLines
 	account := cmp.Or(e.accounts[s.AccountUID], &contract.Account{})
 	discount := slices.IndexFunc(account.Discounts, func(d contract.Discount) bool { return d.ID == l.TermID })
 	switch pool := e.pools[key]; {
@@ -82,6 +83,21 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 		d.Minimum, d.Base = bill.Micros(minimum), bill.Micros(e.bases[key])
 	}
 	return d
+}
+
+// otherLines adds up the lines of s that differ from l only in their adjustment.
+func otherLines(s *statement.Statement, l *statement.Line) (sum bill.Micros) {
+	if l.Period == s.Period { // Only the close books the contracts of an open month.
+		return 0
+	}
+	for i := range s.Lines {
+		other := &s.Lines[i]
+		if other.Kind == l.Kind && other.UID == l.UID && other.Period == l.Period && other.TermID == l.TermID &&
+			other.Source() == l.Source() && other.AdjustmentID != l.AdjustmentID {
+			sum += other.Exact
+		}
+	}
+	return sum
 }
 
 func (p *Pool) details() *statement.MonthlyTerms {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
@@ -68,6 +69,11 @@ func (s *Statement) Used(creditID string) string {
 		}
 	}
 	return s.format(used)
+}
+
+// CreditExpired reports whether any prepaid credit has an expired part.
+func (s *Statement) CreditExpired() bool {
+	return slices.ContainsFunc(s.Credits, func(b Balance) bool { return b.Expired != 0 })
 }
 
 // Validity returns the months that the credit can pay, such as "until June 2027".
@@ -171,10 +177,49 @@ func (s *Statement) notes(l *Line) (notes []string) {
 	if l.Proration != "" && len(l.Prices) > 0 {
 		notes = append(notes, prorationNote(l))
 	}
-	if l.Earlier != 0 {
-		notes = append(notes, fmt.Sprintf("The amounts of %s have changed. This is the difference from the %s billed before.", month, s.Money(l.Earlier)))
+	if !l.Ended.At.IsZero() {
+		notes = append(notes, endingNote(l))
+	}
+	return slices.Concat(notes, s.monthlyPriceNotes(l), s.differenceNotes(l))
+}
+
+func endingNote(l *Line) string {
+	why := "last period charged in full"
+	if l.Ended.MinimumTerm {
+		why = "minimum term"
+	} else if l.Proration != "" { // The last period may also be the short first one.
+		why = "last period charged to its end"
+	}
+	return "Ended " + l.Ended.At.UTC().Format("2 Jan 2006") + "; " + why + "."
+}
+
+func (s *Statement) monthlyPriceNotes(l *Line) (notes []string) {
+	for i, p := range l.Prices {
+		price := l.monthlyPrice(i)
+		if price == nil {
+			continue
+		}
+		subject, month := "The unit price", bill.MonthNamed(l.Period)
+		if len(l.Prices) > 1 {
+			subject += " for " + Dates(p.From, p.To)
+		}
+		notes = append(notes, fmt.Sprintf("%s equals %s per month of %.0f hours.", subject, s.price(*price), month.To.Sub(month.From).Hours()))
 	}
 	return notes
+}
+
+func (s *Statement) differenceNotes(l *Line) []string {
+	var parts []string
+	if l.Earlier != 0 {
+		parts = append(parts, "the "+s.Money(l.Earlier)+" billed before")
+	}
+	if l.OtherLines != 0 {
+		parts = append(parts, "the "+s.Money(l.OtherLines)+" elsewhere on this statement")
+	}
+	if len(parts) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("The amounts of %s have changed. This is the difference from %s.", MonthName(l.Period), strings.Join(parts, " and "))}
 }
 
 func prorationNote(l *Line) string {

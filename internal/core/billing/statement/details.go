@@ -21,6 +21,8 @@ type Details struct {
 	Tenant       string         `json:"tenant,omitempty"`       // The tenant label of a namespace.
 	CustomMeters []meter.Custom `json:"customMeters,omitempty"` // Those of the lines, by name.
 	Credits      []Balance      `json:"credits,omitempty"`      // The prepaid credits of a BillingAccount.
+
+	AccountDeleted bool `json:"accountDeleted,omitempty"` // At the close, so BillTo could not be corrected.
 }
 
 // A Balance is the state of a prepaid credit after a statement.
@@ -30,6 +32,18 @@ type Balance struct {
 	Left    bill.Micros `json:"leftMicros"`
 	From    string      `json:"from,omitempty"`  // The first month that it can pay.
 	Until   string      `json:"until,omitempty"` // The last one.
+
+	// Expired is what was unused at the end of Until. Left is then zero.
+	Expired bill.Micros `json:"expiredMicros,omitempty"`
+}
+
+// After returns the balance on the statement of a month, given all that was drawn through that statement.
+func (b Balance) After(period string, drawn bill.Micros) Balance {
+	b.Left, b.Expired = max(0, b.Granted-drawn), 0
+	if b.Until != "" && b.Until <= period {
+		b.Left, b.Expired = 0, b.Left
+	}
+	return b
 }
 
 // LineDetails explain the amount of a line. Which fields are set depends on its kind.
@@ -38,8 +52,13 @@ type LineDetails struct {
 	// Prices are the parts of a charge, one per unit price, oldest first. They add up to the line.
 	Prices []Price `json:"prices,omitempty"`
 
+	// MonthlyPrices has an element for each of Prices if any was divided from a price per month:
+	// that price, in currency units and with any margin, or else nil.
+	MonthlyPrices []*decimal.Decimal `json:"monthlyPrices,omitempty"`
+
 	FeePeriod string    `json:"feePeriod,omitempty"` // What a fee's price pays for, such as 1mo, 7d or 90m.
 	Proration Proration `json:"proration,omitempty"` // Set if a fee includes part of a period.
+	Ended     Ending    `json:"ended,omitzero"`      // Set if a fee includes time after the deactivation.
 
 	Terms *MonthlyTerms `json:"terms,omitempty"`
 
@@ -50,8 +69,16 @@ type LineDetails struct {
 	Base    bill.Micros     `json:"baseMicros,omitempty"`
 	Minimum bill.Micros     `json:"minimumMicros,omitempty"`
 
-	// Earlier is what was booked before for the same month and contract step. The line is the difference.
-	Earlier bill.Micros `json:"earlierMicros,omitempty"`
+	// Earlier is what earlier statements billed for the same month and contract step, and OtherLines
+	// what re-ratings and their reversals add to it on this one. The line is the difference from both.
+	Earlier    bill.Micros `json:"earlierMicros,omitempty"`
+	OtherLines bill.Micros `json:"otherLinesMicros,omitempty"`
+}
+
+// An Ending is the deactivation of a Subscription whose fee continues.
+type Ending struct {
+	At          time.Time `json:"at"`
+	MinimumTerm bool      `json:"minimumTerm,omitempty"` // Otherwise the fee continues to the end of the period.
 }
 
 // A Price is the quantity that was charged at one unit price.

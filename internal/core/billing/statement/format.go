@@ -61,11 +61,11 @@ func (s *Statement) Rows(l *Line) []Row {
 	}
 	rows, rest, largest := make([]Row, len(l.Prices)), parseAmount(l.Amount), 0
 	for i, p := range l.Prices {
-		rows[i] = Row{Dates: Dates(p.From, p.To), Quantity: s.quantity(p.Quantity, p.UnitPrice)}
 		if p.UnitPrice != nil {
-			exact, _ := p.UnitPrice.Rat().FloatPrec()
-			rows[i].UnitPrice = Grouped(p.UnitPrice.Rat().FloatString(max(exact, s.decimals())))
+			p.UnitPrice = new(s.shorten(*p.UnitPrice, p.Quantity, l.monthlyPrice(i) != nil))
+			rows[i].UnitPrice = s.price(*p.UnitPrice)
 		}
+		rows[i].Dates, rows[i].Quantity = Dates(p.From, p.To), s.quantity(p.Quantity, p.UnitPrice)
 		if p.Exact > l.Prices[largest].Exact {
 			largest = i
 		}
@@ -81,6 +81,39 @@ func (s *Statement) Rows(l *Line) []Row {
 	return rows
 }
 
+func (l *Line) monthlyPrice(i int) *decimal.Decimal {
+	if i >= len(l.MonthlyPrices) {
+		return nil
+	}
+	return l.MonthlyPrices[i]
+}
+
+// price returns all digits of a price, and at least those of the minor unit.
+func (s *Statement) price(price decimal.Decimal) string {
+	exact, _ := price.Rat().FloatPrec()
+	return Grouped(price.Rat().FloatString(max(exact, s.decimals())))
+}
+
+// maxDecimals limits a quantity, and a unit price that is printed in full.
+const maxDecimals = 12
+
+// shorten rounds a unit price that is very long, or derived from a monthly one, to four significant
+// digits, or as many as a reader needs to multiply it by q and arrive at the amount.
+func (s *Statement) shorten(price, q decimal.Decimal, derived bool) decimal.Decimal {
+	exact, _ := price.Rat().FloatPrec()
+	if !derived && exact <= maxDecimals {
+		return price
+	}
+	for decimals := s.decimals(); decimals < exact; decimals++ {
+		text := price.Rat().FloatString(decimals)
+		shown, _ := decimal.Parse(text)
+		if len(strings.TrimLeft(strings.Replace(text, ".", "", 1), "0")) >= 4 && s.sameAmount(shown.Mul(q), price.Mul(q)) {
+			return shown
+		}
+	}
+	return price
+}
+
 // quantity returns a whole number as it is. Any other gets two decimals, or as many as a
 // reader needs to multiply it by price, which may be nil, and arrive at the amount.
 func (s *Statement) quantity(q decimal.Decimal, price *decimal.Decimal) string {
@@ -88,20 +121,19 @@ func (s *Statement) quantity(q decimal.Decimal, price *decimal.Decimal) string {
 	if exact.IsInt() {
 		return Grouped(q.String())
 	}
-	const maxDecimals = 12
-	negligible := big.NewRat(int64(minorUnit(s.decimals())), 20*money.PerUnit)
 	for decimals := 2; ; decimals++ {
 		text := exact.FloatString(decimals)
-		shown := parseAmount(text)
-		enough := shown.Sign() != 0
-		if enough && price != nil {
-			got, want := shown.Mul(shown, price.Rat()), q.Mul(*price).Rat()
-			enough = s.format(got) == s.format(want) || got.Abs(got.Sub(got, want)).Cmp(negligible) < 0
-		}
-		if enough || decimals == maxDecimals {
+		shown, _ := decimal.Parse(text)
+		if decimals == maxDecimals || shown.Sign() != 0 && (price == nil || s.sameAmount(shown.Mul(*price), q.Mul(*price))) {
 			return Grouped(text)
 		}
 	}
+}
+
+// sameAmount reports whether two amounts round alike, or differ by less than a twentieth of the minor unit.
+func (s *Statement) sameAmount(a, b decimal.Decimal) bool {
+	difference, negligible := a.Sub(b).Rat(), big.NewRat(int64(minorUnit(s.decimals())), 20*money.PerUnit)
+	return s.format(a.Rat()) == s.format(b.Rat()) || new(big.Rat).Abs(difference).Cmp(negligible) < 0
 }
 
 // Dates returns the days from one time until another, which is excluded, such as 15–31 Jan 2027.

@@ -158,6 +158,7 @@ function paper(s) {
       columns: [
         { title: 'Prepaid credit', cell: (c) => [c.id, c.until && h('small', {}, `Until ${periodName(c.until)}`)] },
         { title: 'Granted', kind: 'number', cell: (c) => figure({ [s.currency]: c.grantedMicros }) },
+        s.credits.some((c) => c.expiredMicros) && { title: 'Expired', kind: 'number', cell: (c) => figure({ [s.currency]: c.expiredMicros ?? '0' }) },
         { title: 'Left', kind: 'number', cell: (c) => figure({ [s.currency]: c.leftMicros }) },
       ],
     }),
