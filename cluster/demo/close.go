@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// closeJob is the CostJob in manifests/month-close.yaml.
+const closeJob = "month-close"
+
 // closeMonth charges the rest of the month, closes it and checks the statements.
 func (d *demo) closeMonth(ctx context.Context) error {
 	hour := d.month.Add(closeHour)
@@ -24,12 +27,25 @@ func (d *demo) closeMonth(ctx context.Context) error {
 			return err
 		}
 	}
-	err = d.finops(ctx, "close", "--database", "--period=last-month", "--number-prefix=INV", "--issuer=Example Platform Services GmbH",
-		"--issuer-address=Musterweg 12", "--issuer-address=20095 Hamburg", "--issuer-email=billing@platform.example.com")
-	if err != nil {
+	if err := d.runMonthClose(ctx, hour); err != nil {
 		return err
 	}
 	return d.checkStatements(ctx, charges)
+}
+
+func (d *demo) runMonthClose(ctx context.Context, hour time.Time) error {
+	if err := d.apply(ctx, "month-close.yaml"); err != nil {
+		return err
+	}
+	if err := d.kubectl(ctx, "wait --for=condition=Ready costjobs/"+closeJob+" -n "+platformNamespace+" --timeout=180s"); err != nil {
+		return err
+	}
+	if _, err := d.Product.RunCostJob(ctx, platformNamespace, closeJob, hour); err != nil {
+		return err
+	}
+	d.blank()
+	d.printf("%s  %s: done", hour.Format("Jan 2 15:04"), closeJob)
+	return d.kubectl(ctx, "get costjobs/"+closeJob+" -n "+platformNamespace+" "+conditions)
 }
 
 // checkStatements checks that every tenant has a statement, and that the quickstart's
@@ -47,13 +63,13 @@ func (d *demo) checkStatements(ctx context.Context, charges map[key]int64) error
 		tenants += len(customers)
 	}
 	if len(statements) != tenants {
-		return fmt.Errorf("the close issued %d statements, want %d", len(statements), tenants)
+		return fmt.Errorf("the close issued %d statements, want %d; see the log of %s", len(statements), tenants, closeJob)
 	}
 	got, want := statements[0], expectedTotal(charges, d.month)
 	if got.Account != tenant || got.Micros != want {
 		return fmt.Errorf("statement %s bills %q %d micros, want %q and %d", got.Number, got.Account, got.Micros, tenant, want)
 	}
-	d.summarizef("%s is closed, and statement %s has the expected total.", d.month.Format("January 2006"), got.Number)
+	d.summarizef("A MonthClose CostJob closed %s. Statement %s has the expected total.", d.month.Format("January 2006"), got.Number)
 	return nil
 }
 

@@ -78,7 +78,7 @@ var customers = []customer{
 	},
 	{
 		Name: "cedar", Company: "Cedar Sample Insurance plc", Address: "1 Specimen Square, Dublin 2, Ireland", Reference: "PO-88412",
-		Contract: []string{`discounts: [{id: committed-cpu, percent: "15", meters: [cpuHour]}]`, `minimum: {amount: "1000.00", currency: EUR, from: YYYY-01}`},
+		Contract: []string{`discounts: [{id: committed-cpu, percent: "15", meters: [cpuHour]}]`},
 		Plans: []plan{
 			{Namespace: "cedar", Offering: business, workloads: []workload{
 				service("claims", 8), database("policies", 4, 600), nightly("risk-model", 16).in("-analytics"), service("claims", 1.5).in("-staging"),
@@ -94,7 +94,7 @@ var customers = []customer{
 	{
 		Name: "ember", Company: "Ember Placeholder Games Ltd", Address: "7 Sample Lane, Leeds LS1 0XX, United Kingdom",
 		Contract: []string{`budget: {amount: "700.00", currency: EUR, thresholds: [80, 100]}`},
-		Plans: []plan{{Namespace: "ember", Offering: onDemand, workloads: []workload{
+		Plans: []plan{{Namespace: "ember", Offering: onDemand, Budget: 700, workloads: []workload{
 			service("matchmaking", 6), database("players", 2, 250), service("season-launch", 28).from(38),
 		}}},
 	},

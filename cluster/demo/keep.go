@@ -36,6 +36,10 @@ func (d *demo) beginNextMonth(ctx context.Context) error {
 	if err := d.collectAndCharge(ctx, hour); err != nil {
 		return err
 	}
+	// No month is due, but doctor would report the CostJob as overdue.
+	if _, err := d.Product.RunCostJob(ctx, platformNamespace, closeJob, hour); err != nil {
+		return err
+	}
 	if err := d.startWeb(ctx); err != nil {
 		return err
 	}

@@ -8,6 +8,9 @@ import (
 
 const waitForCronJobs = "wait --for=create cronjobs/" + allocationJob + "-cronjob cronjobs/" + chargeJob + "-cronjob -n " + platformNamespace + " --timeout=180s"
 
+// conditions makes kubectl print an object's conditions.
+const conditions = `-o jsonpath={range.status.conditions[*]}{.type}={.status}{"\t"}{.reason}{"\t"}{.message}{"\n"}{end}`
+
 // install applies the CRDs and RBAC and starts the controller.
 func (d *demo) install(ctx context.Context) error {
 	if err := d.kubectl(ctx, "apply -f package/crds -f cluster/install/access -f package/rbac/target-reader.yaml"); err != nil {
@@ -136,7 +139,7 @@ func (d *demo) unsubscribe(ctx context.Context) error {
 	if err := d.kubectl(ctx, "wait --for=condition=Deleting=False "+object+" --timeout=180s"); err != nil {
 		return err
 	}
-	if err := d.kubectl(ctx, "get "+object+` -o jsonpath={range.status.conditions[*]}{.type}={.status}{"\t"}{.reason}{"\t"}{.message}{"\n"}{end}`); err != nil {
+	if err := d.kubectl(ctx, "get "+object+" "+conditions); err != nil {
 		return err
 	}
 	var err error

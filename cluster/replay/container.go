@@ -17,6 +17,7 @@ const (
 	ramPrice    = 0.004237
 	gpuPrice    = 0.95
 	volumePrice = 0.04 / 730
+	egressPrice = 0.01 // Per GiB between zones.
 )
 
 // A Container is the simulated usage of a container that ran for a whole hour.
@@ -78,11 +79,12 @@ type containerItem struct {
 	Sent        float64 `json:"networkTransferBytes"`
 	Received    float64 `json:"networkReceiveBytes"`
 
-	CPUCost   float64 `json:"cpuCost"`
-	RAMCost   float64 `json:"ramCost"`
-	GPUCost   float64 `json:"gpuCost"`
-	PVCost    float64 `json:"pvCost"`
-	TotalCost float64 `json:"totalCost"`
+	CPUCost     float64 `json:"cpuCost"`
+	RAMCost     float64 `json:"ramCost"`
+	GPUCost     float64 `json:"gpuCost"`
+	PVCost      float64 `json:"pvCost"`
+	NetworkCost float64 `json:"networkCost"`
+	TotalCost   float64 `json:"totalCost"`
 }
 
 // item prices the larger of usage and request, as OpenCost does.
@@ -98,12 +100,13 @@ func (c Container) item(hour time.Time) containerItem {
 		GPUs: c.GPUs, GPUUsage: c.GPUs, PVByteHours: inBytes(c.VolumeGiB),
 		Sent: inBytes(c.SentGiB), Received: inBytes(c.ReceivedGiB),
 
-		CPUCost: rounded(max(c.Cores, c.RequestedCores) * corePrice),
-		RAMCost: rounded(max(c.RAMGiB, c.RequestedRAMGiB) * ramPrice),
-		GPUCost: rounded(c.GPUs * gpuPrice),
-		PVCost:  rounded(c.VolumeGiB * volumePrice),
+		CPUCost:     rounded(max(c.Cores, c.RequestedCores) * corePrice),
+		RAMCost:     rounded(max(c.RAMGiB, c.RequestedRAMGiB) * ramPrice),
+		GPUCost:     rounded(c.GPUs * gpuPrice),
+		PVCost:      rounded(c.VolumeGiB * volumePrice),
+		NetworkCost: rounded(c.SentGiB * egressPrice),
 	}
-	i.TotalCost = rounded(i.CPUCost + i.RAMCost + i.GPUCost + i.PVCost)
+	i.TotalCost = rounded(i.CPUCost + i.RAMCost + i.GPUCost + i.PVCost + i.NetworkCost)
 	return i
 }
 
