@@ -96,7 +96,8 @@ func (f *fixture) fetchMail(mailbox string) (messages [][]byte) {
 
 func TestConformanceCrashAtEveryStatement(t *testing.T) {
 	s := startServers(t)
-	for statement, crashed := int64(1), true; crashed && !t.Failed(); statement++ {
+	const limit = 1000 // Ends the loop if -run skips the last statement.
+	for statement, crashed := int64(1), true; crashed && !t.Failed() && statement < limit; statement++ {
 		t.Run(fmt.Sprint(statement), func(t *testing.T) {
 			f := newFixture(t)
 			f.customer("a", "a@a.example")
