@@ -3,6 +3,7 @@
 CREATE TABLE allocation_costs (
     hour              TIMESTAMPTZ NOT NULL,
     whole             BOOLEAN NOT NULL, -- The hour had ended, and every allocation had a valid cost.
+    own_prices        BOOLEAN NOT NULL DEFAULT false, -- OpenCost did not read the PriceBook's rates, so currency is assumed.
     cluster_id        TEXT COLLATE "C" NOT NULL,
     aggregation       TEXT COLLATE "C" NOT NULL,
     kind              TEXT COLLATE "C" NOT NULL, -- A built-in meter, loadBalancer or otherCost.

@@ -23,6 +23,8 @@ type builder struct {
 	now   time.Time
 	first time.Time // The hour of the cluster's first record.
 
+	uncharged []bill.Period // In which a Subscription lacks its charges.
+
 	versions  map[int64]*bill.Version
 	contracts *report.Contracts
 }
@@ -39,6 +41,9 @@ func Build(ctx context.Context, snap *report.Snapshot, q Query, now time.Time) (
 	b := &builder{table: newTable(q.By), snap: snap, query: q, now: now, first: hour.Of(first)}
 	if first.IsZero() {
 		b.first = q.Period.To
+	}
+	if err == nil {
+		b.uncharged, err = postgres.All[bill.Period](ctx, snap.Tx, snap.Query("the uncharged hours", sqlFile("uncharged"), pgx.NamedArgs{"from": q.Period.From, "to": q.Period.To}))
 	}
 	if err == nil && q.ByCustomer() {
 		if b.versions, err = snap.Versions(ctx, nil); err == nil && slices.Contains(q.By, bill.ByAccount) {
@@ -81,14 +86,23 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 		Hour            time.Time
 		Meter, Currency string
 		Amount          bill.Micros
+		OwnPrices       bool
 	}
-	hasIdle := map[time.Time]bool{}
+	idle := map[time.Time]idleRow{}
 	err = postgres.Each(ctx, b.snap.Tx, b.snap.Query("the idle cost", sqlFile("idle"), pgx.NamedArgs{"from": p.From, "to": p.To}), func(r *idleRow) error {
-		hasIdle[r.Hour] = true
+		idle[r.Hour] = *r
 		return b.addIdle(month, bill.Entry{Meter: r.Meter, Currency: r.Currency, Amount: r.Amount})
 	})
 	for _, h := range hours {
-		b.addHour(h, hasIdle[h.Start], !b.now.Before(h.Start.Add(hour.Length)))
+		end := h.Start.Add(hour.Length)
+		row, hasIdle := idle[h.Start]
+		if row.OwnPrices && (h.AssumedCurrency == "" || h.AssumedCurrency == cloudCurrency) {
+			h.AssumedCurrency = row.Currency
+		}
+		b.addHour(hourState{
+			CostHour: h, hasIdle: hasIdle, ended: !b.now.Before(end),
+			uncharged: slices.ContainsFunc(b.uncharged, func(p bill.Period) bool { return p.From.Before(end) && p.To.After(h.Start) }),
+		})
 	}
 	return err
 }

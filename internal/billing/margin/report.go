@@ -42,8 +42,9 @@ type Figures struct {
 	Unbilled *bill.Sums `json:"unbilled"` // The part of Cost that no Subscription pays a meter for.
 	Idle     *bill.Sums `json:"idle"`     // The cost of unused node capacity. Cost excludes it.
 
-	// Margin is Revenue - Cost - Idle. It is nil if none of the Hours has a cost, and too high
-	// if some lack a cost or an idle cost.
+	// Margin is Revenue - Cost - Idle. It is nil if none of the Hours has a cost, or if the
+	// cost's currency is in doubt (see OwnPrices). It is too high if some hours lack a cost or an
+	// idle cost, too low if some lack revenue, and no bound if both apply.
 	Margin *bill.Sums `json:"margin"`
 
 	// Percent is Margin's share of Revenue, such as "12.5". It is empty unless all amounts
@@ -58,6 +59,9 @@ type Coverage struct {
 	Hours            int `json:"hours"`
 	HoursWithoutCost int `json:"hoursWithoutCost"` // Also those with only a part of it.
 	HoursWithoutIdle int `json:"hoursWithoutIdle"`
+
+	// HoursWithoutRevenue counts those for which any Subscription of the cluster is not charged yet.
+	HoursWithoutRevenue int `json:"hoursWithoutRevenue"`
 }
 
 // A GapReason says what is unknown about some hours.
@@ -69,9 +73,11 @@ const (
 	PartialCost   GapReason = "PartialCost"
 	NoIdleCost    GapReason = "NoIdleCost"
 	NotAttributed GapReason = "NotAttributed"
+	NoRevenue     GapReason = "NoRevenue"
+	OwnPrices     GapReason = "OwnPrices" // OpenCost used no PriceBook, so the cost's currency is assumed.
 )
 
-// A Gap is a range of hours whose cost is not fully known.
+// A Gap is a range of hours whose cost or revenue is not fully known.
 type Gap struct {
 	bill.Period
 

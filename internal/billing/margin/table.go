@@ -30,7 +30,12 @@ var gapMessages = map[GapReason]string{
 	PartialCost:   "only a part of the cost is stored",
 	NoIdleCost:    "no idle cost is stored",
 	NotAttributed: "retention has dropped the usage, so a part of the cost is neither a customer's nor counted as unbilled",
+	NoRevenue:     "some Subscriptions are not charged yet",
+	OwnPrices:     "OpenCost used its own prices, whose currency it does not report; they are shown in the PriceBook's, and give a margin only if that is USD",
 }
+
+// cloudCurrency is that of OpenCost's own prices, unless it is configured otherwise.
+const cloudCurrency = "USD"
 
 // A table adds up amounts by keys, and records which hours they cover.
 type table struct {
@@ -53,6 +58,8 @@ type knowledge struct {
 	Coverage
 
 	cost, idle bool
+
+	otherCurrency bool // OpenCost's own prices are recorded in a currency that they are unlikely to have.
 }
 
 func newTable(keys []bill.Key) *table {
@@ -108,28 +115,45 @@ func (t *table) addIdle(month bill.Period, e bill.Entry) error {
 	return t.add(month, e, idleCapacity, func(r *row) *bill.Sums { return &r.idle })
 }
 
-// addHour records what is known about an hour. Call it in their order. An hour that has not
-// ended cannot be complete, and is not counted.
-func (t *table) addHour(h unbilled.CostHour, hasIdle, ended bool) {
+// An hourState is what is known about an hour.
+type hourState struct {
+	unbilled.CostHour
+
+	hasIdle, uncharged, ended bool
+}
+
+// add counts an hour. One that has not ended cannot be complete, and lacks nothing.
+func (k *knowledge) add(h hourState) {
+	k.cost, k.idle = k.cost || h.Stored, k.idle || h.hasIdle
+	k.otherCurrency = k.otherCurrency || h.AssumedCurrency != "" && h.AssumedCurrency != cloudCurrency
+	if !h.ended {
+		return
+	}
+	k.Hours++
+	if !h.Whole {
+		k.HoursWithoutCost++
+	}
+	if !h.hasIdle {
+		k.HoursWithoutIdle++
+	}
+	if h.uncharged {
+		k.HoursWithoutRevenue++
+	}
+}
+
+// addHour records what is known about an hour. Call it in their order.
+func (t *table) addHour(h hourState) {
 	month := bill.MonthOf(h.Start).String()
 	if t.months[month] == nil {
 		t.months[month] = &knowledge{}
 	}
-	for _, k := range []*knowledge{t.months[""], t.months[month]} {
-		k.cost, k.idle = k.cost || h.Stored, k.idle || hasIdle
-		if !ended {
-			continue
-		}
-		k.Hours++
-		if !h.Whole {
-			k.HoursWithoutCost++
-		}
-		if !hasIdle {
-			k.HoursWithoutIdle++
-		}
-	}
-	for reason, applies := range map[GapReason]bool{NoCost: !h.Stored, PartialCost: h.Stored && !h.Whole, NoIdleCost: !hasIdle, NotAttributed: h.Unattributed} {
-		if !applies || !ended {
+	t.months[""].add(h)
+	t.months[month].add(h)
+	for reason, applies := range map[GapReason]bool{
+		NoCost: !h.Stored, PartialCost: h.Stored && !h.Whole, NoIdleCost: !h.hasIdle, NotAttributed: h.Unattributed,
+		NoRevenue: h.uncharged, OwnPrices: h.AssumedCurrency != "",
+	} {
+		if !applies || !h.ended && reason != OwnPrices {
 			continue
 		}
 		i := slices.IndexFunc(t.gaps, func(g Gap) bool { return g.Reason == reason && g.To.Equal(h.Start) })
@@ -201,7 +225,7 @@ func (r *row) figures(k knowledge) (Figures, error) {
 	if hasIdle && k.idle {
 		f.Idle = &r.idle
 	}
-	if !k.cost {
+	if !k.cost || k.otherCurrency && (hasCost || hasIdle) {
 		return f, nil
 	}
 	margin, err := r.revenue.Minus(r.cost)

@@ -32,6 +32,9 @@ type CostHour struct {
 	Start         time.Time
 	Stored, Whole bool
 	Unattributed  bool // A part of it has an unknown owner.
+
+	// AssumedCurrency is that of the cost if OpenCost used its own prices, and otherwise empty.
+	AssumedCurrency string
 }
 
 // Costs divides OpenCost's cost of at most a month among the Subscriptions. It also returns the
@@ -98,6 +101,9 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 			return nil
 		}
 		known[n].Stored, known[n].Whole = true, c.Whole && !hours[n].Doubtful
+		if c.OwnPrices {
+			known[n].AssumedCurrency = c.Currency
+		}
 		for i, namespace := range c.Namespaces {
 			owner, amount := CostOwner{Kind: c.Kind, Currency: c.Currency}, money.Micros(c.Amounts[i])
 			if err := d.bound.Add(c.Currency, bill.Micros(max(amount, -amount))); err != nil {

@@ -110,13 +110,14 @@ interface MarginFigures {
   hours: number;
   hoursWithoutCost: number;
   hoursWithoutIdle: number;
+  hoursWithoutRevenue: number;
 }
 
 interface Margins {
   total: MarginFigures;
   items: (MarginFigures & { keys: Keys })[];
   provisional: Sums;
-  gaps: (Interval & { message: string })[];
+  gaps: (Interval & { reason: string; message: string })[];
 }
 
 interface StatementList {

@@ -79,8 +79,14 @@ func writeMarginTable(w io.Writer, r margin.Report) {
 		notes = append(notes, fmt.Sprintf("The idle cost of %d of the %d hours is missing. It is collected for final hours if the CostJob has collectIdle.",
 			r.Total.HoursWithoutIdle, r.Total.Hours))
 	}
-	if i := slices.IndexFunc(r.Gaps, func(g margin.Gap) bool { return g.Reason == margin.NotAttributed }); i >= 0 {
-		notes = append(notes, fmt.Sprintf("From %s, %s.", r.Gaps[i].From.Format("2006-01-02"), r.Gaps[i].Message))
+	if r.Total.HoursWithoutRevenue > 0 {
+		notes = append(notes, fmt.Sprintf("The revenue of %d of the %d hours is missing or incomplete, which lowers the margin. Check the CostJob that computes the charges.",
+			r.Total.HoursWithoutRevenue, r.Total.Hours))
+	}
+	for _, reason := range []margin.GapReason{margin.NotAttributed, margin.OwnPrices} {
+		if i := slices.IndexFunc(r.Gaps, func(g margin.Gap) bool { return g.Reason == reason }); i >= 0 {
+			notes = append(notes, fmt.Sprintf("From %s, %s.", r.Gaps[i].From.Format("2006-01-02"), r.Gaps[i].Message))
+		}
 	}
 	if r.Total.Margin != nil && len(bill.Currencies(r.Total.Revenue, *r.Total.Margin)) > 1 {
 		notes = append(notes, "Currencies are not converted, so each has its own margin.")
@@ -93,7 +99,7 @@ func writeMarginTable(w io.Writer, r margin.Report) {
 	}
 }
 
-// marginCells shows a margin that lacks some cost as an upper bound.
+// marginCells shows a margin that lacks some cost as an upper bound, unless it also lacks revenue.
 func marginCells(f margin.Figures) []any {
 	cell := func(sums *bill.Sums, missing int) number {
 		switch {
@@ -105,7 +111,10 @@ func marginCells(f margin.Figures) []any {
 		return ""
 	}
 	result := cell(f.Margin, f.HoursWithoutCost)
-	if f.Margin != nil && f.HoursWithoutCost+f.HoursWithoutIdle > 0 {
+	switch {
+	case f.Margin == nil && (f.Cost != nil || f.Idle != nil):
+		result = "unknown"
+	case f.Margin != nil && f.HoursWithoutRevenue == 0 && f.HoursWithoutCost+f.HoursWithoutIdle > 0:
 		result = "at most " + result
 	}
 	return []any{f.Revenue, cell(f.Cost, f.HoursWithoutCost), cell(f.Unbilled, f.HoursWithoutCost), cell(f.Idle, f.HoursWithoutIdle), result, number(f.Percent)}
@@ -114,7 +123,7 @@ func marginCells(f margin.Figures) []any {
 // writeMarginRecords writes a record per item and currency. An amount that is unknown or does
 // not apply is empty.
 func writeMarginRecords(w *csvWriter, r margin.Report) {
-	w.row(append(cellsOf(r.By), "currency", "revenue", "cost", "unbilled", "idle", "margin", "hours", "hoursWithoutCost", "hoursWithoutIdle")...)
+	w.row(append(cellsOf(r.By), "currency", "revenue", "cost", "unbilled", "idle", "margin", "hours", "hoursWithoutCost", "hoursWithoutIdle", "hoursWithoutRevenue")...)
 	for i := range r.Items {
 		item := &r.Items[i]
 		columns := []*bill.Sums{&item.Revenue, item.Cost, item.Unbilled, item.Idle, item.Margin}
@@ -131,7 +140,7 @@ func writeMarginRecords(w *csvWriter, r margin.Report) {
 					cells = append(cells, (*sums)[currency])
 				}
 			}
-			w.row(append(cells, item.Hours, item.HoursWithoutCost, item.HoursWithoutIdle)...)
+			w.row(append(cells, item.Hours, item.HoursWithoutCost, item.HoursWithoutIdle, item.HoursWithoutRevenue)...)
 		}
 	}
 }

@@ -47,18 +47,18 @@ func TestMargin(t *testing.T) {
 	records := func(by string) string {
 		return strings.ReplaceAll(auditOutput(t, db, 0, command+"-o csv --by "+by), "00000", "")
 	}
-	wantEqual(t, `meter,currency,revenue,cost,unbilled,idle,margin,hours,hoursWithoutCost,hoursWithoutIdle
-subscription,EUR,10.0,,,,10.0,2,0,0
-cpuHour,EUR,21.0,11.0,4.0,1.5,8.5,2,0,1
-ramGbHour,EUR,0.0,0.4,0.4,0.0,-0.4,2,0,1
-(load balancers),EUR,0.0,0.5,0.5,,-0.5,2,0,0
+	wantEqual(t, `meter,currency,revenue,cost,unbilled,idle,margin,hours,hoursWithoutCost,hoursWithoutIdle,hoursWithoutRevenue
+subscription,EUR,10.0,,,,10.0,2,0,0,0
+cpuHour,EUR,21.0,11.0,4.0,1.5,8.5,2,0,1,0
+ramGbHour,EUR,0.0,0.4,0.4,0.0,-0.4,2,0,1,0
+(load balancers),EUR,0.0,0.5,0.5,,-0.5,2,0,0,0
 `, records("meter"))
 	db.Account(billingtest.Account{Name: "acme"})
 	for _, key := range []string{"account", "tenant", "namespace"} {
 		wantTexts(t, records(key), `
-acme,EUR,31.0,7.7,0.7,,23.3,2,0,0
-(idle),EUR,0.0,,,1.5,-1.5,2,0,1
-(no subscription),EUR,0.0,4.2,4.2,,-4.2,2,0,0
+acme,EUR,31.0,7.7,0.7,,23.3,2,0,0,0
+(idle),EUR,0.0,,,1.5,-1.5,2,0,1,0
+(no subscription),EUR,0.0,4.2,4.2,,-4.2,2,0,0,0
 `)
 	}
 	wantTexts(t, squeezed(auditOutput(t, db, 0, command)), "TOTAL 31.00 EUR 11.90 EUR 4.90 EUR 1.50 EUR at most 17.60 EUR 56.8\n", "The idle cost of 1 of the 2 hours is missing")
@@ -69,7 +69,7 @@ acme,EUR,31.0,7.7,0.7,,23.3,2,0,0
 		const months = "margin --period 2027-01..2027-02 --by month"
 		wantTexts(t, squeezed(auditOutput(t, db, 0, months)), "2027-02 2.00 EUR"+strings.Repeat(" unknown", 4), "The cost of 346 of the 348 hours is missing")
 		r := decodeJSON[margin.Report](t, auditOutput(t, db, 0, months+" -o json"))
-		wantEqual(t, margin.Figures{Revenue: bill.Sums{"EUR": 2e6}, Coverage: margin.Coverage{Hours: 60, HoursWithoutCost: 60, HoursWithoutIdle: 60}}, r.Items[1].Figures)
+		wantEqual(t, margin.Figures{Revenue: bill.Sums{"EUR": 2e6}, Coverage: margin.Coverage{Hours: 60, HoursWithoutCost: 60, HoursWithoutIdle: 60, HoursWithoutRevenue: 60}}, r.Items[1].Figures)
 		wantEqual(t, margin.Gap{Period: bill.Period{From: billingtest.At("2027-01-20T02"), To: testNow}, Reason: margin.NoCost, Message: "no cost is stored"}, r.Gaps[1])
 	})
 	t.Run("the API prints the same", func(t *testing.T) {
@@ -96,4 +96,34 @@ func TestMarginKeepsCurrenciesApart(t *testing.T) {
 	r := decodeJSON[margin.Report](t, auditOutput(t, costedCluster(t, "USD"), 0, "margin --period 2027-01-20 -o json"))
 	wantEqual(t, &bill.Sums{"EUR": 31e6, "USD": -134e5}, r.Total.Margin)
 	wantEqual(t, "", r.Total.Percent)
+}
+
+func TestMarginReportsUnchargedHours(t *testing.T) {
+	db, day := costedCluster(t, "EUR"), billingtest.At("2027-01-20")
+	const command = "margin --period 2027-01-20T00..2027-01-20T01"
+	late := db.Subscription(billingtest.Subscription{Namespace: "system", Name: "late", ActivatedAt: day})
+	db.Watermark(late, day)
+	text := auditOutput(t, db, 0, command)
+	wantTexts(t, text, "The revenue of 1 of the 2 hours is missing", "The idle cost of 1 of the 2 hours is missing")
+	wantEqual(t, false, strings.Contains(text, "at most"))
+	wantEqual(t, margin.Gap{
+		Period: bill.Period{From: day.Add(time.Hour), To: day.Add(2 * time.Hour)}, Reason: margin.NoRevenue, Message: "some Subscriptions are not charged yet",
+	}, decodeJSON[margin.Report](t, auditOutput(t, db, 0, command+" -o json")).Gaps[1])
+
+	// A provisional charge is revenue, and shows that the run has also reached a Subscription without charges.
+	db.Watermark(db.Subscription(billingtest.Subscription{Namespace: "free", Name: "unused", ActivatedAt: day}), day)
+	db.Charge(late, billingtest.Charge{Hour: day.Add(time.Hour), Micros: 1e6, Provisional: true})
+	wantTexts(t, auditOutput(t, db, 0, command), "at most 18.60 EUR")
+}
+
+func TestMarginAtOpenCostsOwnPrices(t *testing.T) {
+	for _, tc := range []struct{ table, currency, want string }{
+		{"allocation_costs", "EUR", "1.50 EUR unknown\n"},
+		{"idle_hours", "EUR", "1.50 EUR unknown\n"},
+		{"allocation_costs", "USD", "-13.40 USD"},
+	} {
+		db := costedCluster(t, tc.currency)
+		db.Exec("UPDATE " + tc.table + " SET own_prices = true")
+		wantTexts(t, squeezed(auditOutput(t, db, 0, "margin --period 2027-01-20T00..2027-01-20T01")), tc.want, "OpenCost used its own prices")
+	}
 }

@@ -34,7 +34,7 @@ func StoreCosts(ctx context.Context, db DB, s Scope, hour time.Time, currency st
 		rows[i] = row
 	}
 	return exec(ctx, db, NewQuery(fmt.Sprintf("store the cost of hour %q", hour.UTC().Format(time.RFC3339)), sqlFile("store_costs"), pgx.StrictNamedArgs{
-		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": hour, "currency": currency, "whole": h.Whole, "costs": rows,
+		"cluster_id": s.ClusterID, "aggregation": s.Aggregation, "hour": hour, "currency": currency, "whole": h.Whole, "own_prices": h.OwnPrices, "costs": rows,
 	}))
 }
 
@@ -44,7 +44,7 @@ type StoredCosts struct {
 
 	Hour                  time.Time
 	Aggregation, Currency string
-	Whole                 bool
+	Whole, OwnPrices      bool
 }
 
 // EachCost visits the costs of all aggregations, in no order.

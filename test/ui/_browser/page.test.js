@@ -234,8 +234,9 @@ test('workloads and margins equal those of the plugin', async (t) => {
   await follow(page, '#tab-margin');
   const [figures, margins] = [await tiles(page), await unusual.table('margin --period 2027-01')];
   assert.deepEqual([figures.Revenue, figures['Cost of workloads']], [total(await unusual.table('bill --period 2027-01')), '30.50 EUR']);
-  assert.equal(`at most ${figures.Margin}`, total(margins, 5));
-  assert.match(await page.innerText('main'), /at most[^]*Costs are incomplete[^]*Load balancers/);
+  assert.equal(figures.Margin, total(margins, 5));
+  assert.match(await page.innerText('main'), /Revenue is incomplete[^]*Costs are incomplete[^]*Load balancers/);
+  assert.doesNotMatch(await page.innerText('main'), /at most|the real margin is lower/);
 
   await page.route('**/margins?*', (route) => route.fulfill({ status: 403 }));
   await page.click('#refresh');

@@ -28,6 +28,7 @@ func (r *run) storeCosts(ctx context.Context, tx pgx.Tx, f *fetchedHour) error {
 		h.Amounts[namespace], _ = r.reprice(f.batch.Hour, amounts)
 	}
 	h.Whole = h.Whole && collection.Closed(f.batch.Hour, r.pinned, r.now)
+	h.OwnPrices = r.idlePrices.Own
 	return postgres.StoreCosts(ctx, tx, r.scope, f.batch.Hour, r.idlePrices.Currency, h)
 }
 

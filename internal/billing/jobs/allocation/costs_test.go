@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 )
 
 const listCosts = `SELECT concat_ws(' ', extract(hour FROM hour AT TIME ZONE 'UTC'), whole, currency, kind, namespace, amount)
@@ -119,6 +120,17 @@ func TestCostsOfScheduledRates(t *testing.T) {
 	w.respondCosts(10, `"cpuCost":3,"totalCost":3`)
 	w.collect(11)
 	if diff := cmp.Diff([]string{"9 t EUR cpuHour shop 1500000", "10 t EUR cpuHour shop 3000000"}, w.list(listCosts)); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
+	}
+}
+
+func TestCostsAtOwnPrices(t *testing.T) {
+	book := priceBook("finops", "tariff", true)
+	book.Status.Conditions = append(book.Status.Conditions, metav1.Condition{Type: objects.TypePricingMounted, Status: metav1.ConditionFalse})
+	w := newFixture(t, book)
+	w.respondCosts(9, `"cpuCost":3,"totalCost":3`)
+	w.collect(10)
+	if diff := cmp.Diff([]string{"true"}, w.list("SELECT DISTINCT own_prices::text FROM allocation_costs")); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

@@ -70,6 +70,8 @@ func (t *Tally) Merge(other *Tally) {
 type Hour struct {
 	Amounts map[string]map[meter.Name]money.Micros // By namespace and kind. Empty if no cost is known.
 	Whole   bool                                   // No allocation is left out.
+
+	OwnPrices bool // OpenCost did not read the PriceBook's rates.
 }
 
 // Hour returns the sums, rounded down to the micro. OpenCost sends five decimal places, which

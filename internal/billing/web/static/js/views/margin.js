@@ -32,15 +32,21 @@ export function marginView() {
 const known = (sums) => (sums ? figure(sums) : h('span', { class: 'muted' }, 'Unknown'));
 
 /** @param {MarginFigures} of */
-const result = ({ margin, hoursWithoutCost, hoursWithoutIdle }) =>
+const result = ({ margin, hoursWithoutCost, hoursWithoutIdle, hoursWithoutRevenue }) =>
   h('div', { class: !!margin && currencies(margin).some((c) => micros(margin, c) < 0n) && 'bad' },
-    margin && hoursWithoutCost + hoursWithoutIdle > 0 && h('small', {}, 'at most'), known(margin));
+    margin && !hoursWithoutRevenue && hoursWithoutCost + hoursWithoutIdle > 0 && h('small', {}, 'at most'), known(margin));
 
 /** @param {Margins} report */
 function gaps({ gaps, total }) {
   if (!gaps.length) return undefined;
   const missing = Math.max(total.hoursWithoutCost, total.hoursWithoutIdle);
-  const summary = missing ? `Costs are incomplete for ${missing.toLocaleString('en')} of ${total.hours.toLocaleString('en')} hours, so ${total.margin ? 'the real margin is lower' : 'the margin is unknown'}.` : 'Some costs are not assigned.';
+  const hours = (/** @type {number} */ n) => `${n.toLocaleString('en')} of ${total.hours.toLocaleString('en')} hours`;
+  const effect = !total.margin ? ', so the margin is unknown' : total.hoursWithoutRevenue ? '' : ', so the real margin is lower';
+  const summary = [
+    total.hoursWithoutRevenue > 0 && `Revenue is incomplete for ${hours(total.hoursWithoutRevenue)}, which are not fully charged yet.`,
+    missing > 0 && `Costs are incomplete for ${hours(missing)}${effect}.`,
+    gaps.some((gap) => gap.reason === 'OwnPrices') && "Costs are at OpenCost's own prices, which may be in another currency than the one shown.",
+  ].filter(Boolean).join(' ') || 'Some costs are not assigned.';
   return h('details', { class: 'notice' }, h('summary', {}, summary),
     gaps.slice(0, MAX_GAPS).map((gap) => h('p', {}, `${periodName(gap.from)} until ${periodName(gap.to)}: ${gap.message}.`)),
     gaps.length > MAX_GAPS && h('p', {}, `And ${gaps.length - MAX_GAPS} more.`));
