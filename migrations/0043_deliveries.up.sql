@@ -2,6 +2,7 @@
 CREATE TABLE month_close_progress (
     first_month   TIMESTAMPTZ NOT NULL, -- The earliest month that it closes and delivers.
     queued_until  TIMESTAMPTZ NOT NULL, -- Earlier months are queued or were skipped.
+    replaced      BOOLEAN NOT NULL DEFAULT false, -- Another CostJob ran before this one.
     costjob_uid   TEXT NOT NULL,
     cluster_id    TEXT COLLATE "C" NOT NULL,
 
@@ -16,6 +17,8 @@ CREATE TABLE deliveries (
     delivered_at  TIMESTAMPTZ, -- Of the last success.
     attempts      INTEGER NOT NULL DEFAULT 0,
     resends       INTEGER NOT NULL DEFAULT 0, -- Each gets another Message-ID.
+    failures      INTEGER NOT NULL DEFAULT 0, -- Mails that the server did not accept, since the last resend. They delay the retry.
+    unconfirmed   INTEGER NOT NULL DEFAULT 0, -- Mails that may have arrived without a record, since the last resend.
     cluster_id    TEXT COLLATE "C" NOT NULL,
     channel       TEXT COLLATE "C" NOT NULL,
     number        TEXT COLLATE "C" NOT NULL, -- Of the statement; empty for the month's export.

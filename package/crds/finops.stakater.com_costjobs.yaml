@@ -203,7 +203,7 @@ spec:
                                 uid:
                                   description: |-
                                     UID is the namespaceUid of its statements. It is needed once several namespaces have
-                                    had the name.
+                                    had the name, and for a new address once the namespace has no active Subscription.
                                   pattern: ^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$
                                   type: string
                               required:

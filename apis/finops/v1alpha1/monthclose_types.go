@@ -232,7 +232,7 @@ type NamespaceRecipients struct {
 	Name string `json:"name"`
 
 	// UID is the namespaceUid of its statements. It is needed once several namespaces have
-	// had the name.
+	// had the name, and for a new address once the namespace has no active Subscription.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`
 	UID string `json:"uid,omitempty"`

@@ -3,6 +3,7 @@ package deliveries
 import (
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -13,12 +14,17 @@ import (
 )
 
 // Start records a run of the CostJob with a uid, and returns the earliest month that it may close
-// and deliver: first or, if that is zero, the month before the CostJob's first run.
-func (s Store) Start(ctx context.Context, uid string, first, lastClosed bill.Period, now time.Time) (bill.Period, error) {
-	start, err := postgres.One[time.Time](ctx, s.DB, s.query("record the first month", sqlFile("start"), pgx.NamedArgs{
+// and deliver: first or, if that is zero, the month before the CostJob's first run. It also
+// reports whether the CostJob has replaced another.
+func (s Store) Start(ctx context.Context, uid string, first, lastClosed bill.Period, now time.Time) (bill.Period, bool, error) {
+	type row struct {
+		FirstMonth time.Time
+		Replaced   bool
+	}
+	start, err := postgres.One[row](ctx, s.DB, s.query("record the first month", sqlFile("start"), pgx.NamedArgs{
 		"uid": uid, "first_month": optional(first), "first_open": lastClosed.To, "previous_month": bill.MonthOf(now).From.AddDate(0, -1, 0),
 	}))
-	return bill.MonthOf(start), err
+	return bill.MonthOf(start.FirstMonth), start.Replaced, err
 }
 
 // Queue adds the deliveries of the months that were closed since the last call, by anyone, and
@@ -27,43 +33,53 @@ func (s Store) Queue(ctx context.Context, channels []string) ([]time.Time, error
 	return postgres.All[time.Time](ctx, s.DB, s.query("queue the deliveries", sqlFile("queue"), pgx.NamedArgs{"channels": channels}))
 }
 
-// Route applies [delivery.Route] to the items of a channel that have an open delivery or belong
-// to the latest close. A corrected address thus gets its statement, but not those of past years.
+// Route applies [delivery.Route] to the items of a channel that have an open delivery.
 func (s Store) Route(ctx context.Context, channel delivery.Channel, destinations func(delivery.Delivery) []string, fallback []string) error {
 	all, err := postgres.All[delivery.Delivery](ctx, s.DB, s.query("read the deliveries", sqlFile("routable"), pgx.NamedArgs{"channel": string(channel)}))
 	if err != nil {
 		return err
 	}
-	items, open := map[delivery.Item][]delivery.Delivery{}, map[delivery.Item]bool{}
+	items := map[delivery.Item][]delivery.Delivery{}
 	for _, d := range all {
-		items[d.Item], open[d.Item] = append(items[d.Item], d), open[d.Item] || d.State.Open()
+		items[d.Item] = append(items[d.Item], d)
 	}
 	var (
-		periods        []time.Time
-		numbers, to    []string
-		added, wasOpen []bool
+		periods     []time.Time
+		numbers, to []string
+		added       []bool
 	)
 	for item, existing := range items {
 		add, supersede := delivery.Route(existing, destinations(existing[0]), fallback)
 		for i, destination := range append(add, supersede...) {
 			periods, numbers, to = append(periods, bill.MonthNamed(item.Period).From), append(numbers, item.Number), append(to, destination)
-			added, wasOpen = append(added, i < len(add)), append(wasOpen, open[item])
+			added = append(added, i < len(add))
 		}
 	}
 	if len(to) == 0 {
 		return nil
 	}
 	_, err = s.exec(ctx, s.query("address the deliveries", sqlFile("route"), pgx.NamedArgs{
-		"channel": string(channel), "periods": periods, "numbers": numbers, "destinations": to, "added": added, "was_open": wasOpen,
+		"channel": string(channel), "periods": periods, "numbers": numbers, "destinations": to, "added": added,
 	}))
 	return err
 }
 
-// ReusedNamespaces returns the names that several namespaces with Subscriptions have had.
-func (s Store) ReusedNamespaces(ctx context.Context) (map[string]bool, error) {
-	reused := map[string]bool{}
-	return reused, postgres.Each(ctx, s.DB, s.query("read the namespaces", sqlFile("reused_namespaces"), nil), func(name *string) error {
-		reused[*name] = true
+// Namespaces returns the history of the names of namespaces with Subscriptions.
+func (s Store) Namespaces(ctx context.Context) (map[string]delivery.NamespaceHistory, error) {
+	all := map[string]delivery.NamespaceHistory{}
+	return all, postgres.Each(ctx, s.DB, s.query("read the namespaces", sqlFile("namespaces"), nil), func(h *delivery.NamespaceHistory) error {
+		all[h.Name] = *h
+		return nil
+	})
+}
+
+// CloseIDs returns, by month, an ID for each close with an open upload. It differs between
+// installations, and between two closes of a month.
+func (s Store) CloseIDs(ctx context.Context) (map[string]string, error) {
+	type row struct{ Period, ID string }
+	ids := map[string]string{}
+	return ids, postgres.Each(ctx, s.DB, s.query("read the closes", sqlFile("close_ids"), nil), func(r *row) error {
+		ids[r.Period] = r.ID
 		return nil
 	})
 }
@@ -71,24 +87,28 @@ func (s Store) ReusedNamespaces(ctx context.Context) (map[string]bool, error) {
 // BeginAttempt counts an attempt before it is made. It returns false if a user has canceled or
 // resent the delivery since it was read.
 func (s Store) BeginAttempt(ctx context.Context, d delivery.Delivery, now time.Time) (bool, error) {
-	return s.update(ctx, sqlFile("begin_attempt"), d, now, "")
+	return s.update(ctx, sqlFile("begin_attempt"), d, pgx.NamedArgs{"now": now})
 }
 
-// Record stores the outcome of an attempt: a success if failure is nil.
-func (s Store) Record(ctx context.Context, d delivery.Delivery, failure error, now time.Time) error {
-	sql, text := sqlFile("succeed"), ""
+// Record stores a success if failure is nil, and otherwise the failure and how far it got.
+func (s Store) Record(ctx context.Context, d delivery.Delivery, stage delivery.Stage, failure error, now time.Time) error {
+	sql, args := sqlFile("succeed"), pgx.NamedArgs{"now": now}
 	if failure != nil {
-		sql, text = sqlFile("fail"), printable(failure.Error())
+		sql, args = sqlFile("fail"), pgx.NamedArgs{
+			"error":     printable(failure.Error()),
+			"backs_off": stage == delivery.NotAccepted || stage == delivery.Unconfirmed,
+			"not_sent":  stage == delivery.NotSent || stage == delivery.NotAccepted,
+		}
 	}
-	_, err := s.update(ctx, sql, d, now, text)
+	_, err := s.update(ctx, sql, d, args)
 	return err
 }
 
-func (s Store) update(ctx context.Context, sql string, d delivery.Delivery, now time.Time, failure string) (bool, error) {
-	return s.exec(ctx, s.query("record a delivery", sql, pgx.NamedArgs{
-		"period": bill.MonthNamed(d.Period).From, "channel": string(d.Channel), "number": d.Number, "destination": d.Destination,
-		"resends": d.Resends, "now": now, "error": failure,
-	}))
+func (s Store) update(ctx context.Context, sql string, d delivery.Delivery, args pgx.NamedArgs) (bool, error) {
+	maps.Copy(args, pgx.NamedArgs{
+		"period": bill.MonthNamed(d.Period).From, "channel": string(d.Channel), "number": d.Number, "destination": d.Destination, "resends": d.Resends,
+	})
+	return s.exec(ctx, s.query("record a delivery", sql, args))
 }
 
 // exec reports whether a statement changed a row.

@@ -66,11 +66,65 @@ func New(c Config) (*Bucket, error) {
 	return &Bucket{config: c, client: client}, nil
 }
 
-// Put creates or replaces an object. It buffers at most one part of 16 MiB. Without a response
-// from the service, the error is an *endpoint.UnreachableError.
-func (b *Bucket) Put(ctx context.Context, key, contentType string, content *io.SectionReader) error {
-	// Buckets with object lock require the checksum.
-	_, err := b.client.PutObject(ctx, b.config.Bucket, key, content, content.Size(), minio.PutObjectOptions{ContentType: contentType, SendContentMd5: true})
+// ErrOccupied means that a key holds an object of another origin.
+var ErrOccupied = errors.New("the key holds an object of another origin")
+
+const (
+	originHeader = "X-Amz-Meta-Finops-Origin"
+	partSize     = 16 << 20
+)
+
+// Put creates an object, or replaces one that was put with the same origin. It returns ErrOccupied
+// for any other. It buffers at most one part of 16 MiB. Without a response from the service, the
+// error is an *endpoint.UnreachableError.
+func (b *Bucket) Put(ctx context.Context, key, origin, contentType string, content *io.SectionReader) error {
+	exists, err := b.check(ctx, key, origin)
+	if err != nil {
+		return err
+	}
+	put := func(ifAbsent bool) error {
+		// Buckets with object lock require the checksum.
+		options := minio.PutObjectOptions{ContentType: contentType, SendContentMd5: true, UserMetadata: map[string]string{originHeader: origin}}
+		if ifAbsent {
+			options.SetMatchETagExcept("*")
+		}
+		_, err := b.client.PutObject(ctx, b.config.Bucket, key, io.NewSectionReader(content, 0, content.Size()), content.Size(), options)
+		return err
+	}
+	// The condition stops a writer that came after the check. The library drops it from an upload
+	// in parts, and some services refuse it.
+	conditional := !exists && content.Size() < partSize
+	err = put(conditional)
+	switch code := minio.ToErrorResponse(err).Code; {
+	case conditional && code == minio.NotImplemented:
+		err = put(false)
+	case code == minio.PreconditionFailed:
+		// The writer may have been the library's own first attempt.
+		if exists, err := b.check(ctx, key, origin); exists || err != nil {
+			return err
+		}
+	}
+	return b.describe(err)
+}
+
+// check reports whether a key holds an object of an origin, or returns ErrOccupied. It uses GET,
+// because the response to HEAD does not say why a request was refused.
+func (b *Bucket) check(ctx context.Context, key, origin string) (bool, error) {
+	body, _, header, err := minio.Core{Client: b.client}.GetObject(ctx, b.config.Bucket, key, minio.GetObjectOptions{})
+	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
+		return false, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("cannot check for an existing object: %w", b.describe(err))
+	}
+	_ = body.Close()
+	if header.Get(originHeader) != origin {
+		return false, ErrOccupied
+	}
+	return true, nil
+}
+
+func (b *Bucket) describe(err error) error {
 	if err == nil {
 		return nil
 	}

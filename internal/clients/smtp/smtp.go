@@ -95,18 +95,32 @@ func CheckAddress(address string) error {
 	return nil
 }
 
-// Send returns nil once the server has accepted the message. If the connection or the login
-// fails, the error is an *endpoint.UnreachableError.
-func (s *Sender) Send(ctx context.Context, m Message) error {
+// A SendError means that the server was reached, but has not confirmed a message.
+type SendError struct {
+	Message string
+
+	// Unconfirmed means that the server was sent the content and did not answer. It may deliver it.
+	Unconfirmed bool
+}
+
+func (e *SendError) Error() string { return e.Message }
+
+// Prepare checks a message without connecting. send returns nil once the server has accepted it,
+// an *endpoint.UnreachableError if the connection or the login fails, and otherwise a *SendError.
+func (s *Sender) Prepare(m Message) (send func(context.Context) error, err error) {
 	message, err := m.build()
 	if err != nil {
-		return err
+		return nil, err
 	}
+	return func(ctx context.Context) error { return s.send(ctx, message) }, nil
+}
+
+func (s *Sender) send(ctx context.Context, message *mail.Msg) error {
 	ctx, cancel := context.WithTimeout(ctx, s.config.Timeout)
 	defer cancel()
 	client, err := mail.NewClient(s.config.Host, s.options(ctx)...)
 	if err != nil {
-		return err
+		return &endpoint.UnreachableError{Message: s.describe(ctx, err)}
 	}
 	session, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
@@ -114,7 +128,9 @@ func (s *Sender) Send(ctx context.Context, m Message) error {
 	}
 	defer func() { _ = client.CloseWithSMTPClient(session) }()
 	if err := client.SendWithSMTPClient(session, message); err != nil && !message.IsDelivered() {
-		return errors.New(s.describe(ctx, err))
+		cause, ok := errors.AsType[*mail.SendError](err)
+		unconfirmed := ok && cause.ErrorCode() == 0 && (cause.Reason == mail.ErrWriteContent || cause.Reason == mail.ErrSMTPDataClose)
+		return &SendError{Message: s.describe(ctx, err), Unconfirmed: unconfirmed}
 	}
 	return nil
 }

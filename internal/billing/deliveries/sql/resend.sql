@@ -1,6 +1,6 @@
 -- Reopens the selected deliveries. With a channel, it also queues the items that never had one there.
 WITH reopened AS (
-    UPDATE deliveries AS d SET state = 'pending', error = '', resends = resends + (state = 'delivered')::int
+    UPDATE deliveries AS d SET state = 'pending', error = '', failures = 0, unconfirmed = 0, resends = resends + (state = 'delivered')::int
      WHERE cluster_id = @cluster_id AND (@destination::text = '' OR destination = @destination) AND state <> 'superseded' AND
 {{filter}}
     RETURNING 1

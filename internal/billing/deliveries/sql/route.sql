@@ -1,15 +1,15 @@
 -- Supersedes open deliveries and adds others, atomically. An empty destination leaves no record. An item that a user has
--- canceled since it was read (@was_open) gains nothing.
+-- canceled since it was read gains nothing.
 WITH changes AS (
-    SELECT period, number, destination, added, was_open
-      FROM unnest(@periods::timestamptz[], @numbers::text[], @destinations::text[], @added::boolean[], @was_open::boolean[])
-        AS c (period, number, destination, added, was_open)
+    SELECT period, number, destination, added
+      FROM unnest(@periods::timestamptz[], @numbers::text[], @destinations::text[], @added::boolean[])
+        AS c (period, number, destination, added)
 ), still_open AS (
     SELECT period, number FROM deliveries
      WHERE cluster_id = @cluster_id AND channel = @channel AND state IN ('pending', 'failed')
        FOR UPDATE
 ), valid AS MATERIALIZED (
-    SELECT period, number, destination, added FROM changes WHERE NOT was_open OR (period, number) IN (SELECT period, number FROM still_open)
+    SELECT period, number, destination, added FROM changes WHERE (period, number) IN (SELECT period, number FROM still_open)
 ), dropped AS (
     DELETE FROM deliveries AS d USING valid AS c
      WHERE d.cluster_id = @cluster_id AND d.channel = @channel AND (d.period, d.number, d.destination) = (c.period, c.number, c.destination)

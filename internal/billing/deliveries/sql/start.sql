@@ -4,7 +4,8 @@ INSERT INTO month_close_progress AS p (cluster_id, costjob_uid, first_month, que
 VALUES (@cluster_id, @uid, coalesce(@first_month::timestamptz, @previous_month), @first_open)
     ON CONFLICT (cluster_id) DO UPDATE
    SET costjob_uid = excluded.costjob_uid,
+       replaced = p.replaced OR p.costjob_uid <> excluded.costjob_uid,
        first_month = CASE WHEN p.costjob_uid = excluded.costjob_uid THEN coalesce(@first_month, p.first_month) ELSE excluded.first_month END,
        queued_until = CASE WHEN p.costjob_uid = excluded.costjob_uid THEN p.queued_until
                            ELSE greatest(p.queued_until, least(excluded.queued_until, @previous_month)) END
-RETURNING first_month
+RETURNING first_month, replaced

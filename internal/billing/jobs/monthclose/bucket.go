@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
@@ -24,6 +23,9 @@ const spoolBuffer = 64 << 10
 
 var exportTypes = map[export.Format]string{export.CSV: "text/csv", export.Parquet: "application/vnd.apache.parquet"}
 
+var errOccupied = errors.New("the key holds an object of another installation, or of a close that a restore has lost: " +
+	"change spec.monthClose.delivery.s3.prefix, or move that object")
+
 // bucketChannel addresses the deliveries to the bucket and returns how to make them.
 func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
 	spec := r.spec.Delivery.S3
@@ -36,28 +38,36 @@ func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
 		Version:     cmp.Or(focus.Version(spec.Export.FOCUSVersion), focus.V12),
 	}
 	base := "s3://" + spec.Bucket + "/"
-	err := r.queue.Route(ctx, delivery.S3, func(d delivery.Delivery) []string {
+	keyOf := func(d delivery.Delivery) string {
 		file := "focus." + string(q.Format)
 		if d.Number != "" {
 			file = pdf.FileName(&statement.Statement{Number: statement.Optional(d.Number)})
 		}
-		return []string{base + delivery.Key(spec.Prefix, r.billing.ClusterID, d.Item, file)}
-	}, nil)
+		return delivery.Key(spec.Prefix, r.billing.ClusterID, d.Item, file)
+	}
+	if err := r.queue.Route(ctx, delivery.S3, func(d delivery.Delivery) []string { return []string{base + keyOf(d)} }, nil); err != nil {
+		return nil, err
+	}
+	closes, err := r.queue.CloseIDs(ctx)
 	if err != nil {
 		return nil, err
 	}
 	bucket, unusable := r.bucket()
 	return func(ctx context.Context, d delivery.Delivery) (func(context.Context) error, error) {
-		key, addressed := strings.CutPrefix(d.Destination, base)
+		key, origin := keyOf(d), closes[d.Period]
 		put := func(ctx context.Context, timeout time.Duration, contentType string, content io.ReaderAt, size int64) error {
 			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
-			return bucket.Put(ctx, key, contentType, io.NewSectionReader(content, 0, size))
+			err := bucket.Put(ctx, key, origin, contentType, io.NewSectionReader(content, 0, size))
+			if errors.Is(err, s3.ErrOccupied) {
+				return errOccupied
+			}
+			return err
 		}
 		switch {
 		case unusable != nil:
 			return nil, unusable
-		case !addressed:
+		case d.Destination != base+key || origin == "":
 			return nil, errNotAddressed
 		case d.Number != "":
 			_, file, err := r.renderPDF(ctx, d.Number)

@@ -13,14 +13,16 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-// ReasonCloseMissing blocks a month that the CostJob has seen closed, but the database has not.
-// Closing it again would reuse the numbers of statements that may have been sent.
+// ReasonCloseMissing blocks a month that the CostJob has seen closed, but the database has not,
+// or one that its predecessor may have closed. Closing it again would reuse the numbers of
+// statements that may have been sent.
 const ReasonCloseMissing = "CloseMissing"
 
 // progress is how far the months are closed.
 type progress struct {
 	lastClosed bill.Period // Zero if none is.
 	next       bill.Period
+	replaced   bool           // Another CostJob ran before this one.
 	blockers   []bill.Blocker // Of next.
 	err        error          // Of closing next.
 }
@@ -34,7 +36,7 @@ func (r *run) start(ctx context.Context) (*progress, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.next, err = r.queue.Start(ctx, string(r.CostJob.UID), monthOf(r.spec.FirstMonth), p.lastClosed, r.Started); err != nil {
+	if p.next, p.replaced, err = r.queue.Start(ctx, string(r.CostJob.UID), monthOf(r.spec.FirstMonth), p.lastClosed, r.Started); err != nil {
 		return nil, err
 	}
 	if p.lastClosed.To.After(p.next.From) {
@@ -83,6 +85,14 @@ func (r *run) closeNext(ctx context.Context, p *progress) error {
 			return err
 		}
 		q.DryRun = false
+	}
+	// A restore of the cluster creates the CostJob again, possibly without its status.
+	if p.replaced && !r.CostJob.CreationTimestamp.Time.Before(q.Month.To.Add(q.Grace)) {
+		return bill.Refuse(bill.Blocker{
+			Reason: ReasonCloseMissing, Subject: q.Month.String(),
+			Message: "This month was due before this CostJob replaced another, which may have closed it. " +
+				"If the database was restored, restore a newer backup. To go on with this database, close the month with kubectl finops close.",
+		})
 	}
 	closed, err := statements.Close(ctx, r.billing, q)
 	if err != nil {

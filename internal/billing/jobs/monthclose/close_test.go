@@ -109,6 +109,25 @@ func TestRestoredDatabaseIsNotClosedAgain(t *testing.T) {
 	f.wantClosed("2027-01 Person")
 }
 
+// The database's backup precedes the close, and the CostJob comes back without its status.
+func TestRestoredCostJobDoesNotCloseAgain(t *testing.T) {
+	f := newFixture(t)
+	f.charge("a", "2027-01", "2027-02")
+	f.now = at("2027-02-01")
+	f.run()
+	f.must(f.kube.Delete(t.Context(), f.job))
+	f.now = at("2027-02-03")
+	f.create("restored")
+	for range 2 {
+		f.run()
+		f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, "CloseMissing (2027-01)")
+	}
+	f.closeByHand("2027-01")
+	f.now = at("2027-03-02")
+	f.run()
+	f.wantClosed("2027-01 Person", "2027-02 Platform")
+}
+
 func TestConcurrentRuns(t *testing.T) {
 	f := newFixture(t)
 	f.customer("a", "a@a.example")

@@ -168,6 +168,7 @@ func TestConformanceServers(t *testing.T) {
 	if !bytes.HasPrefix(f.request(http.MethodGet, s["S3_FILES"]+"/default/2027-01/focus.parquet"), []byte("PAR1")) {
 		t.Error("the export is not Parquet")
 	}
+	f.wantOccupied()
 }
 
 // Above 16 MiB, an object is uploaded in parts.
@@ -187,4 +188,5 @@ func TestConformanceLargeExport(t *testing.T) {
 	if err != nil || len(rows) != 1+subscriptions*hours || len(export) <= 16<<20 {
 		t.Errorf("got %d rows in %d bytes, %v", len(rows), len(export), err)
 	}
+	f.wantOccupied()
 }

@@ -16,7 +16,7 @@ import (
 // defaultTimeout is that of the CRD.
 const defaultTimeout = 2 * time.Minute
 
-// deliver queues the months that were closed, and attempts each open delivery once.
+// deliver queues the months that were closed, and attempts each open delivery that is due.
 func (r *run) deliver(ctx context.Context) error {
 	channels := []string{}
 	if r.spec.Delivery.Mail != nil {

@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -58,8 +60,7 @@ func TestFailuresAreIndependent(t *testing.T) {
 		"INV-000002 b@b.example canceled", "INV-000003 c@c.example delivered", "INV-000004 d@d.example delivered")
 	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonAllDelivered)
 
-	// A new address does not get the statements of earlier months, but a resend does.
-	f.now = at("2027-03-02")
+	// A new address gets a delivered statement only on a resend.
 	f.address(a, "new@a.example")
 	f.run()
 	f.wantMail(servers.mail())
@@ -99,6 +100,165 @@ func TestReusedNamespaceNeedsItsUID(t *testing.T) {
 	f.wantDeliveries(mailOnly, "INV-000001  failed", "INV-000002 current@shop.example delivered")
 }
 
+// The operator points the entry at the next tenant, which has no Subscription yet.
+func TestNextTenantGetsNoStatement(t *testing.T) {
+	f := newFixture(t)
+	s := f.charge("labs", "2027-01")
+	servers := f.deliverTo()
+	servers.onRecipient = func(address string) string {
+		if address == "full@old.example" {
+			return "452 mailbox full"
+		}
+		return "250 ok"
+	}
+	entry := []v1alpha1.NamespaceRecipients{{Name: "labs", To: []string{"full@old.example", "ok@old.example"}}}
+	f.spec().Delivery.Mail.Namespaces = entry
+	f.run()
+	f.wantMail(servers.mail(), "ok@old.example INV-000001.pdf")
+
+	s.DeactivatedAt = f.now
+	f.Subscription(s)
+	f.run()
+	f.wantDeliveries(mailOnly, "INV-000001 full@old.example failed", "INV-000001 ok@old.example delivered")
+
+	f.spec().Delivery.Mail.Namespaces[0].To = []string{"lead@next.example"}
+	f.run()
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "its next owner's")
+	_, err := f.queue.Resend(t.Context(), deliveries.Filter{Number: "INV-000001"})
+	f.must(err)
+	f.run()
+	f.wantMail(servers.mail())
+}
+
+func TestNamespaceWithoutUIDIsAnotherOwner(t *testing.T) {
+	f := newFixture(t)
+	f.charge("shop", "2027-01")
+	next := f.Subscription(billingtest.Subscription{Namespace: "shop", Name: "next", ActivatedAt: f.now})
+	f.Exec("INSERT INTO subscription_namespaces (cluster_id, subscription_uid, namespace_uid) VALUES ('default', $1, gen_random_uuid())", next.UID)
+	servers := f.deliverTo()
+	f.spec().Delivery.Mail.Namespaces = []v1alpha1.NamespaceRecipients{{Name: "shop", To: []string{"next@shop.example"}}}
+	f.run()
+	f.wantMail(servers.mail())
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "several namespaces")
+}
+
+// beforeQuery is a pgx tracer that sees each statement before it runs.
+type beforeQuery func(sql string)
+
+func (b beforeQuery) TraceQueryStart(ctx context.Context, _ *pgx.Conn, data pgx.TraceQueryStartData) context.Context {
+	b(data.SQL)
+	return ctx
+}
+
+func (beforeQuery) TraceQueryEnd(context.Context, *pgx.Conn, pgx.TraceQueryEndData) {}
+
+func TestResendDuringARunSkipsFormerDestinations(t *testing.T) {
+	f := newFixture(t)
+	a := f.customer("a", "old@a.example")
+	servers := f.deliverTo()
+	f.run()
+	f.wantMail(servers.mail(), "old@a.example INV-000001.pdf Customer-a")
+
+	f.address(a, "new@a.example")
+	f.spec().Delivery.S3.Prefix = "new"
+	clear(servers.objects)
+	resend := sync.OnceFunc(func() {
+		if _, err := f.queue.Resend(t.Context(), deliveries.Filter{Number: "INV-000001"}); err != nil {
+			t.Error(err)
+		}
+	})
+	f.tracer = beforeQuery(func(sql string) {
+		if strings.Contains(sql, "ORDER BY d.period, s.serial") { // Store.List, which follows Store.Route.
+			resend()
+		}
+	})
+	f.run()
+	f.wantMail(servers.mail())
+	f.want("objects", servers.keys())
+	f.run()
+	f.wantMail(servers.mail(), "new@a.example INV-000001.pdf Customer-a")
+	f.want("objects", servers.keys(), "/billing/new/default/2027-01/statements/INV-000001.pdf")
+}
+
+func TestRetriesOfMailAreLimited(t *testing.T) {
+	f := newFixture(t)
+	f.customer("a", "a@a.example")
+	servers := f.deliverTo()
+	f.spec().Delivery.S3 = nil
+	// copies runs after each wait, in hours, and lists how many messages the server got.
+	copies := func(waits ...int) []string {
+		got := make([]int, len(waits))
+		for i, wait := range waits {
+			f.now = f.now.Add(time.Duration(wait) * time.Hour)
+			f.run()
+			got[i] = len(servers.mail())
+		}
+		return []string{fmt.Sprint(got)}
+	}
+	servers.afterData = "554 refused"
+	f.want("refused", copies(0, 0, 0, 1, 1, 1), "[1 1 0 1 0 1]")
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "554")
+
+	servers.afterData = "-"
+	f.want("unconfirmed", copies(24, 24, 24, 24), "[1 1 1 0]")
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "3 copies were sent")
+
+	servers.afterData = ""
+	_, err := f.queue.Resend(t.Context(), deliveries.Filter{Number: "INV-000001"})
+	f.must(err)
+	f.want("resent", copies(0), "[1]")
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonAllDelivered)
+}
+
+// wantOccupied has another installation with the same cluster id deliver to the bucket of f,
+// which has delivered January.
+func (f *fixture) wantOccupied() {
+	f.t.Helper()
+	other := newFixture(f.t)
+	other.Charge(other.Subscription(billingtest.Subscription{UID: "11111111-0000-4000-8000-000000000001", Namespace: "a", Name: "app"}),
+		billingtest.Charge{Hour: at("2027-01"), Micros: 1e6})
+	other.spec().Delivery.S3, other.secrets = f.spec().Delivery.S3, f.secrets
+	other.run()
+	other.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 2", "another installation")
+
+	_, err := f.queue.Resend(f.t.Context(), deliveries.Filter{Month: period("2027-01"), Channel: delivery.S3})
+	f.must(err)
+	f.run()
+	f.wantDeliveries(deliveries.Filter{Channel: delivery.S3, Open: true})
+}
+
+func TestOtherObjectsAreKept(t *testing.T) {
+	f := newFixture(t)
+	f.customer("a", "a@a.example")
+	servers := f.deliverTo()
+
+	// Another writer comes between the check and the upload.
+	servers.onPut = func(_ http.ResponseWriter, r *http.Request) bool {
+		servers.mu.Lock()
+		defer servers.mu.Unlock()
+		if r.Method == http.MethodPut {
+			servers.objects[r.URL.Path] = nil
+		}
+		return false
+	}
+	f.run()
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 2", "another installation")
+
+	// The service has no conditional writes.
+	clear(servers.objects)
+	servers.onPut = func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Header.Get("If-None-Match") == "" {
+			return false
+		}
+		w.WriteHeader(http.StatusNotImplemented)
+		fmt.Fprint(w, "<Error><Code>NotImplemented</Code></Error>")
+		return true
+	}
+	f.run()
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonAllDelivered)
+	f.wantOccupied()
+}
+
 // The first recipient and the bucket answer only after the last recipient was reached.
 func TestHangingServersDelayNoOtherMail(t *testing.T) {
 	t.Parallel()
@@ -131,7 +291,7 @@ func TestHangingServersDelayNoOtherMail(t *testing.T) {
 
 func TestCredentials(t *testing.T) {
 	f := newFixture(t)
-	f.customer("a", "1@a.example", "2@a.example", "3@a.example", "4@a.example", "5@a.example")
+	f.customer("a", "0..0@a.example", "1@a.example", "2@a.example", "3@a.example", "4@a.example", "5@a.example")
 	servers := f.deliverTo()
 	servers.onPut = func(w http.ResponseWriter, r *http.Request) bool {
 		w.WriteHeader(http.StatusForbidden)
@@ -141,11 +301,14 @@ func TestCredentials(t *testing.T) {
 	const wrong, token = "wrong-password", "session-token"
 	f.secrets[smtpPassword], f.secrets[s3SessionToken] = wrong, token
 	f.run()
-	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 7", "535")
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 8", "535", "is not one mail address")
 	f.wantNoSecret(wrong, token, testPassword, "Credential="+testUser, base64.StdEncoding.EncodeToString([]byte("\x00"+testUser+"\x00"+wrong)))
 	if servers.logins >= 5 {
 		t.Errorf("%d wrong logins in one run", servers.logins)
 	}
+
+	_, err := f.queue.Cancel(t.Context(), deliveries.Filter{Destination: "0..0@a.example"})
+	f.must(err)
 
 	// Without its Secret, the bucket gets no request, whatever credentials the environment has.
 	t.Setenv("AWS_ACCESS_KEY_ID", testUser)

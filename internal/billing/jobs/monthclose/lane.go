@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
+	"github.com/provider-finops/provider-finops/internal/clients/smtp"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 )
 
@@ -33,11 +34,15 @@ const (
 // MinDeadline is how long a Job must be allowed to run.
 const MinDeadline = sendingTime + exportTimeout + 30*time.Minute
 
-// A prepareFunc renders a delivery and returns its transfer, which must then be called.
+// A prepareFunc renders a delivery and returns its transfer, which must then be called. It
+// reports all faults that need no server, so that they do not count as having reached one.
 type prepareFunc func(context.Context, delivery.Delivery) (transfer func(context.Context) error, err error)
 
 // errNotAddressed concerns a delivery that a user queued after the run had addressed the others.
 var errNotAddressed = errors.New("queued during a run; the next one sends it")
+
+var errUnconfirmed = fmt.Errorf("not retried, because %d copies were sent without a confirmation and may have arrived: "+
+	"check the mail server and spec.monthClose.delivery.timeout, then resend or cancel the delivery", delivery.MaxUnconfirmed)
 
 // failing returns a prepareFunc for a channel that cannot be used.
 func failing(err error) prepareFunc {
@@ -81,28 +86,45 @@ func (l *lane) work(ctx context.Context, open []delivery.Delivery) (err error) {
 }
 
 func (l *lane) attempt(ctx context.Context, d delivery.Delivery) error {
+	if d.Unconfirmed >= delivery.MaxUnconfirmed {
+		return l.record(ctx, d, delivery.NotAttempted, errUnconfirmed)
+	}
+	if l.Clock.Now().Before(d.RetryAt()) {
+		return nil
+	}
 	if err := l.givenUp(); err != nil && d.Destination != "" {
-		return l.record(ctx, d, err)
+		return l.record(ctx, d, delivery.NotAttempted, err)
 	}
 	if open, err := l.queue.BeginAttempt(ctx, d, l.Clock.Now()); err != nil || !open {
 		return err
 	}
 	transfer, err := l.render(ctx, d)
 	if err != nil {
-		return l.record(ctx, d, err)
+		return l.record(ctx, d, delivery.NotSent, err)
 	}
 	done := make(chan struct{})
 	l.transfers.Go(func() error {
 		defer close(done)
 		err := transfer(ctx)
 		l.note(err)
-		return l.record(ctx, d, err)
+		return l.record(ctx, d, stageOf(err), err)
 	})
 	select {
 	case <-done:
 	case <-time.After(patience):
 	}
 	return nil
+}
+
+// stageOf returns how far a transfer got. Uploads are idempotent, and need no distinction.
+func stageOf(err error) delivery.Stage {
+	switch failure, ok := errors.AsType[*smtp.SendError](err); {
+	case !ok:
+		return delivery.NotSent
+	case failure.Unconfirmed:
+		return delivery.Unconfirmed
+	}
+	return delivery.NotAccepted
 }
 
 // render turns a panic into an error, so that one statement cannot hold up the others.
@@ -118,13 +140,13 @@ func (l *lane) render(ctx context.Context, d delivery.Delivery) (transfer func(c
 // recordTimeout is shorter than the time that the process has after SIGTERM.
 const recordTimeout = 3 * time.Second
 
-func (l *lane) record(ctx context.Context, d delivery.Delivery, failure error) error {
-	err := l.queue.Record(ctx, d, failure, l.Clock.Now())
+func (l *lane) record(ctx context.Context, d delivery.Delivery, stage delivery.Stage, failure error) error {
+	err := l.queue.Record(ctx, d, stage, failure, l.Clock.Now())
 	if err != nil && failure == nil {
 		// Without the record, the next run sends it again.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 		defer cancel()
-		return l.queue.Record(ctx, d, nil, l.Clock.Now())
+		return l.queue.Record(ctx, d, stage, nil, l.Clock.Now())
 	}
 	return err
 }

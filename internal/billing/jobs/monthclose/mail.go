@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
@@ -38,8 +39,12 @@ func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 	}
 	sender, unusable := r.sender()
 	return func(ctx context.Context, d delivery.Delivery) (func(context.Context) error, error) {
-		if d.Destination == "" {
-			_, err := book.Recipients(d)
+		// A resend can reopen a former recipient's delivery after Route.
+		to, err := book.Recipients(d)
+		if len(to) == 0 && len(spec.FallbackTo) > 0 {
+			to, err = texts(spec.FallbackTo), nil
+		}
+		if !slices.Contains(to, d.Destination) {
 			return nil, cmp.Or(err, errNotAddressed)
 		}
 		if unusable != nil {
@@ -55,7 +60,7 @@ func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 			Subject: fmt.Sprintf("Statement %s for %s from %s", s.Number, monthName(s), s.Issuer), Text: mailText(s),
 			FileName: pdf.FileName(&s), FileType: pdfType, File: file,
 		}
-		return func(ctx context.Context) error { return sender.Send(ctx, m) }, nil
+		return sender.Prepare(m)
 	}, nil
 }
 
@@ -77,7 +82,7 @@ func (r *run) addressBook(ctx context.Context) (book delivery.AddressBook, err e
 	for _, n := range r.spec.Delivery.Mail.Namespaces {
 		book.Namespaces = append(book.Namespaces, delivery.NamespaceRecipients(n))
 	}
-	if book.Reused, err = r.queue.ReusedNamespaces(ctx); err != nil {
+	if book.History, err = r.queue.Namespaces(ctx); err != nil {
 		return book, err
 	}
 	book.Accounts = map[string][]string{}

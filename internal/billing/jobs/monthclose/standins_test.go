@@ -1,6 +1,7 @@
 package monthclose
 
 import (
+	"cmp"
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/pem"
@@ -27,16 +28,18 @@ type standIns struct {
 	// onRecipient returns the reply to RCPT, and onPut whether it has responded.
 	onRecipient func(address string) string
 	onPut       func(http.ResponseWriter, *http.Request) bool
+	afterData   string // The reply to a message, if not 250. "-" closes the connection.
 
 	mu       sync.Mutex
 	logins   int
 	messages [][]byte
 	objects  map[string][]byte
+	origins  map[string]string
 }
 
 // deliverTo starts stand-ins and makes them the CostJob's destinations.
 func (f *fixture) deliverTo() *standIns {
-	s := &standIns{objects: map[string][]byte{}}
+	s := &standIns{objects: map[string][]byte{}, origins: map[string]string{}}
 	bucket := httptest.NewUnstartedServer(s)
 	bucket.Config.ErrorLog = log.New(io.Discard, "", 0)
 	bucket.StartTLS()
@@ -70,7 +73,18 @@ func (s *standIns) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.objects[r.URL.Path] = content
+	const header = "X-Amz-Meta-Finops-Origin"
+	switch _, exists := s.objects[r.URL.Path]; {
+	case r.Method == http.MethodGet && !exists:
+		w.WriteHeader(http.StatusNotFound)
+	case r.Method == http.MethodGet:
+		w.Header().Set("Last-Modified", "Tue, 02 Feb 2027 00:00:00 GMT")
+		w.Header().Set(header, s.origins[r.URL.Path])
+	case exists && r.Header.Get("If-None-Match") == "*":
+		w.WriteHeader(http.StatusPreconditionFailed)
+	default:
+		s.objects[r.URL.Path], s.origins[r.URL.Path] = content, r.Header.Get(header)
+	}
 }
 
 func (s *standIns) serveSMTP(conn *textproto.Conn) {
@@ -96,8 +110,11 @@ func (s *standIns) serveSMTP(conn *textproto.Conn) {
 				return
 			}
 			s.mu.Lock()
-			s.messages, reply = append(s.messages, message), "250 queued"
+			s.messages, reply = append(s.messages, message), cmp.Or(s.afterData, "250 queued")
 			s.mu.Unlock()
+			if reply == "-" {
+				return
+			}
 		case "QUIT":
 			reply = "221 bye"
 		default:

@@ -49,6 +49,10 @@ type Delivery struct {
 	DeliveredAt time.Time `json:"deliveredAt,omitzero"`
 	Error       string    `json:"error,omitempty"`
 
+	// Mails since the last resend that the server did not confirm, and those that may have arrived.
+	Failures    int `json:"-"`
+	Unconfirmed int `json:"-"`
+
 	// The statement's addressee.
 	Account      string `json:"account,omitempty"`
 	AccountUID   string `json:"-"`
@@ -60,13 +64,14 @@ type Delivery struct {
 // destinations to add and the open ones to supersede.
 //
 // An item without destinations goes to fallback or else keeps the empty destination, whose
-// delivery fails visibly. If none of its deliveries is open, it gains only destinations of its
-// own, and none after a user has canceled one.
+// delivery fails visibly. An item that was delivered gains destinations only on a resend, or in
+// place of one that has failed.
 func Route(existing []Delivery, destinations, fallback []string) (add, supersede []string) {
-	if !slices.ContainsFunc(existing, func(d Delivery) bool { return d.State.Open() }) {
-		if len(destinations) == 0 || slices.ContainsFunc(existing, func(d Delivery) bool { return d.State == Canceled }) {
-			return nil, nil
-		}
+	has := func(state State) bool {
+		return slices.ContainsFunc(existing, func(d Delivery) bool { return d.State == state })
+	}
+	if !has(Pending) && !has(Failed) {
+		return nil, nil
 	}
 	if len(destinations) == 0 {
 		destinations = fallback
@@ -83,6 +88,9 @@ func Route(existing []Delivery, destinations, fallback []string) (add, supersede
 		if d.State.Open() && !slices.Contains(destinations, d.Destination) {
 			supersede = append(supersede, d.Destination)
 		}
+	}
+	if has(Delivered) && !has(Pending) && len(supersede) == 0 {
+		return nil, nil
 	}
 	return add, supersede
 }

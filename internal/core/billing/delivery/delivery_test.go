@@ -24,7 +24,9 @@ func TestRoute(t *testing.T) {
 		"NoRecipient":           {existing: map[string]State{"": Failed}},
 		"Fallback":              {existing: map[string]State{"": Failed}, fallback: "f", add: "f", superseded: "-"},
 		"Corrected":             {existing: map[string]State{"a": Delivered, "typo": Failed}, to: "a b", add: "b", superseded: "typo"},
-		"CorrectedAfterABounce": {existing: map[string]State{"typo": Delivered}, to: "a", add: "a"},
+		"CorrectedAfterABounce": {existing: map[string]State{"typo": Delivered}, to: "a"},
+		"ResentAfterABounce":    {existing: map[string]State{"typo": Pending, "a": Delivered}, to: "a b", add: "b", superseded: "typo"},
+		"AddedAfterSuccess":     {existing: map[string]State{"a": Delivered, "b": Failed}, to: "a b c"},
 		"RemovedBeforeSuccess":  {existing: map[string]State{"a": Failed}, add: "-", superseded: "a"},
 		"RemovedAfterSuccess":   {existing: map[string]State{"a": Delivered}, fallback: "f"},
 		"ChangedBack":           {existing: map[string]State{"a": Superseded, "b": Failed}, to: "a", add: "a", superseded: "b"},
@@ -79,9 +81,16 @@ func TestRecipients(t *testing.T) {
 	book := AddressBook{
 		Accounts: map[string][]string{"u1": {"account"}},
 		Namespaces: []NamespaceRecipients{
-			{Name: "acme", To: []string{"namespace"}}, {Name: "shop", To: []string{"anyone"}}, {Name: "shop", UID: "n2", To: []string{"second"}},
+			{Name: "acme", To: []string{"namespace"}},
+			{Name: "shop", To: []string{"anyone"}},
+			{Name: "shop", UID: "n2", To: []string{"second"}},
+			{Name: "left", To: []string{"former"}},
+			{Name: "labs", To: []string{"next"}},
+			{Name: "labs", UID: "n4", To: []string{"corrected"}},
 		},
-		Reused: map[string]bool{"shop": true},
+		History: map[string]NamespaceHistory{
+			"shop": {Reused: true}, "left": {Vacated: true, Addresses: []string{"former"}}, "labs": {Vacated: true, Addresses: []string{"former"}},
+		},
 	}
 	for want, d := range map[string]Delivery{
 		"account":               {Account: "acme", AccountUID: "u1"},
@@ -89,12 +98,24 @@ func TestRecipients(t *testing.T) {
 		"namespace":             {Namespace: "acme", NamespaceUID: "n0"},
 		"second":                {Namespace: "shop", NamespaceUID: "n2"},
 		"add it with uid n1":    {Namespace: "shop", NamespaceUID: "n1"},
+		"former":                {Namespace: "left", NamespaceUID: "n3"},
+		"corrected":             {Namespace: "labs", NamespaceUID: "n4"},
+		"next owner's":          {Namespace: "labs", NamespaceUID: "n5"},
 		"uid is unknown":        {Namespace: "shop"},
 		"add namespace other t": {Namespace: "other", NamespaceUID: "n2"},
 	} {
 		got, err := book.Recipients(d)
 		if err != nil && !strings.Contains(err.Error(), want) || err == nil && !cmp.Equal(got, []string{want}) {
 			t.Errorf("%+v: got %q, %v, want %q", d, got, err, want)
+		}
+	}
+}
+
+func TestRetryAt(t *testing.T) {
+	last := time.Unix(1, 0)
+	for failures, hours := range map[int]float64{2: 1, 3: 2, 6: 16, 7: 24, 1000: 24} {
+		if got := (Delivery{Failures: failures, AttemptedAt: last}).RetryAt().Sub(last); got.Hours() != hours {
+			t.Errorf("after %d failures: got %s, want %g hours", failures, got, hours)
 		}
 	}
 }

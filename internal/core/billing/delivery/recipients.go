@@ -1,6 +1,9 @@
 package delivery
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // NamespaceRecipients are the addresses that an operator has set for a namespace.
 type NamespaceRecipients struct {
@@ -12,10 +15,26 @@ type NamespaceRecipients struct {
 type AddressBook struct {
 	Accounts   map[string][]string // By the BillingAccount's uid.
 	Namespaces []NamespaceRecipients
+	History    map[string]NamespaceHistory // By name.
+}
 
-	// Reused holds the names that several namespaces have had. An entry without a uid
-	// could be meant for any of their owners.
-	Reused map[string]bool
+// A NamespaceHistory is what the database knows about the owners of a namespace name.
+type NamespaceHistory struct {
+	Name      string
+	Reused    bool     // Several namespaces have had the name.
+	Vacated   bool     // All its Subscriptions have ended. The next owner may have none yet.
+	Addresses []string // To which its statements were addressed.
+}
+
+// doubt says why an entry without a uid may be meant for another owner. It is empty if it cannot.
+func (h NamespaceHistory) doubt(n NamespaceRecipients) string {
+	switch {
+	case h.Reused:
+		return "several namespaces have had the name " + n.Name
+	case h.Vacated && slices.ContainsFunc(n.To, func(to string) bool { return !slices.Contains(h.Addresses, to) }):
+		return "namespace " + n.Name + " has no active Subscription, so a new address may be its next owner's"
+	}
+	return ""
 }
 
 // Recipients returns the addresses for the statement of a delivery. If there are none, the
@@ -28,18 +47,24 @@ func (b AddressBook) Recipients(d Delivery) ([]string, error) {
 		return nil, fmt.Errorf("no recipient: set spec.billTo.email of BillingAccount %s", d.Account)
 	}
 	var to []string
+	history := b.History[d.Namespace]
+	doubt := history.doubt(NamespaceRecipients{Name: d.Namespace})
 	for _, n := range b.Namespaces {
-		if n.Name == d.Namespace && (n.UID == "" && !b.Reused[n.Name] || n.UID != "" && n.UID == d.NamespaceUID) {
+		switch {
+		case n.Name != d.Namespace || n.UID != "" && n.UID != d.NamespaceUID:
+		case n.UID == "" && history.doubt(n) != "":
+			doubt = history.doubt(n)
+		default:
 			to = append(to, n.To...)
 		}
 	}
 	switch {
 	case len(to) > 0:
 		return to, nil
-	case b.Reused[d.Namespace] && d.NamespaceUID == "":
-		return nil, fmt.Errorf("no recipient: several namespaces have had the name %s, and this one's uid is unknown; set spec.monthClose.delivery.mail.fallbackTo", d.Namespace)
-	case b.Reused[d.Namespace]:
-		return nil, fmt.Errorf("no recipient: several namespaces have had the name %s; add it with uid %s to spec.monthClose.delivery.mail.namespaces", d.Namespace, d.NamespaceUID)
+	case doubt != "" && d.NamespaceUID == "":
+		return nil, fmt.Errorf("no recipient: %s, and this one's uid is unknown; set spec.monthClose.delivery.mail.fallbackTo", doubt)
+	case doubt != "":
+		return nil, fmt.Errorf("no recipient: %s; add it with uid %s to spec.monthClose.delivery.mail.namespaces", doubt, d.NamespaceUID)
 	}
 	return nil, fmt.Errorf("no recipient: add namespace %s to spec.monthClose.delivery.mail.namespaces", d.Namespace)
 }
