@@ -88,8 +88,90 @@ func (q *randomQueue) Add(r reconcile.Request) {
 	}
 }
 
+// TestCascadeIsLinear counts the work after a deletion that ends a whole family.
+func TestCascadeIsLinear(t *testing.T) {
+	const members = 40
+	x, err := newIndexes()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tc := range map[string]struct {
+		deleted string
+		parent  func(i int) string
+	}{
+		"Wide":        {"root", func(int) string { return "root" }},
+		"Deep":        {"s-0", func(i int) string { return fmt.Sprint("s-", i-1) }},
+		"Requirement": {"s-0", func(int) string { return "root" }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sim := newSimulation(t, x, 1)
+			sim.offer(offeringOf("suite"), offeringOf("node"), offeringOf("part", "node"))
+			sim.create(memberOf("root", "", "suite"))
+			sim.create(memberOf("s-0", "root", "node"))
+			for i := 1; i <= members; i++ {
+				sim.create(memberOf(fmt.Sprint("s-", i), tc.parent(i), "part"))
+			}
+			sim.drain()
+
+			s := sim.server.subs[ref.Key{Namespace: "ns", Name: tc.deleted}]
+			deleted := s.DeepCopy()
+			deleted.DeletionTimestamp = &noon
+			sim.write(s, deleted)
+			before := sim.server.version
+			reconciles := sim.drain()
+			ended := 0
+			for _, s := range sim.server.subs {
+				if s.Status.DeactivatedAt != nil {
+					ended++
+				}
+			}
+			if writes := sim.server.version - before; ended <= members || writes != ended || reconciles > 3*ended {
+				t.Errorf("%d Subscriptions ended with %d writes and %d reconciles, want more than %d with 1 and at most 3 each", ended, writes, reconciles, members)
+			}
+		})
+	}
+}
+
+func memberOf(name, parent, offering string) *v1alpha1.Subscription {
+	s := &v1alpha1.Subscription{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: "ns", Name: name, UID: types.UID("uid-" + name), Finalizers: []string{v1alpha1.SubscriptionFinalizer},
+			CreationTimestamp: metav1.Time{Time: noon.Add(-time.Hour)},
+		},
+		Spec: v1alpha1.SubscriptionSpec{OfferingRef: v1alpha1.ObjectReference{Namespace: "ns", Name: offering}},
+	}
+	if parent != "" {
+		s.Spec.Parent = &v1alpha1.SubscriptionParent{SubscriptionRef: v1alpha1.ObjectReference{Namespace: "ns", Name: parent}}
+	}
+	return s
+}
+
+// drain reconciles in the order of the queue, with a current cache, and returns the number of reconciles.
+func (sim *simulation) drain() (reconciles int) {
+	for ; !sim.t.Failed(); reconciles++ {
+		for len(sim.events) > 0 {
+			sim.deliver()
+		}
+		if len(sim.queue.items) == 0 {
+			break
+		}
+		r := sim.queue.items[0]
+		sim.queue.items = sim.queue.items[1:]
+		sim.reconcile(r)
+	}
+	sim.checkConverged()
+	return reconciles
+}
+
 func simulate(t *testing.T, x *fieldIndexes, seed uint64) {
 	t.Helper()
+	sim := newSimulation(t, x, seed)
+	offerings, plan := randomPlan(sim.rng)
+	sim.offer(offerings...)
+	sim.run(plan)
+}
+
+func newSimulation(t *testing.T, x *fieldIndexes, seed uint64) *simulation {
 	server, cache := newSnapshot(x), newSnapshot(x)
 	sim := &simulation{
 		t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 40)), server: server, cache: cache,
@@ -103,12 +185,16 @@ func simulate(t *testing.T, x *fieldIndexes, seed uint64) {
 		tombstones: sim.fanout.tombstones, replaced: sim.fanout.replaced, familyLists: sim.fanout.familyLists,
 		clock: clocktesting.NewFakePassiveClock(noon.Time), record: xpevent.NewNopRecorder(), deduper: newEventDeduper(),
 	}
-	offerings, plan := randomPlan(sim.rng)
+	return sim
+}
+
+// offer adds ready Offerings.
+func (sim *simulation) offer(offerings ...*v1alpha1.Offering) {
 	for _, o := range offerings {
-		server.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
-		cache.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
+		o.Status.Ready = "True"
+		sim.server.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
+		sim.cache.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
 	}
-	sim.run(plan)
 }
 
 // run performs random steps until the plan is done and the family has converged.
@@ -327,9 +413,7 @@ func randomPlan(rng *rand.Rand) ([]*v1alpha1.Offering, []*v1alpha1.Subscription)
 				requires = append(requires, fmt.Sprintf("o-%d", j))
 			}
 		}
-		o := offeringOf(fmt.Sprintf("o-%d", i), requires...)
-		o.Status.Ready = "True"
-		offerings = append(offerings, o)
+		offerings = append(offerings, offeringOf(fmt.Sprintf("o-%d", i), requires...))
 	}
 	n := 2 + rng.IntN(6)
 	plan := make([]*v1alpha1.Subscription, 0, 2*n)
