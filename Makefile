@@ -217,7 +217,7 @@ bench: harness ## Run the benchmarks (ONLY=P1,P3 selects goals, SCALE=0.1 scales
 	@$(if $(BENCH_ETCD),TEST_ASSET_ETCD=$(BENCH_ETCD)) $(HARNESS) with --assets --postgres --fsync -- go run ./cmd/bench $(if $(ONLY),--only $(ONLY)) $(if $(SCALE),--scale $(SCALE)) $(if $(PROFILE),--profile)
 
 .PHONY: bench-docs
-bench-docs: ## Update docs/performance.md with the goals that the last make bench ran.
+bench-docs: ## Replace the results in docs/performance.md and the sizing table with the last make bench.
 	go run ./cmd/bench --document docs/performance.md
 
 ##@ Build

@@ -9,7 +9,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -43,11 +45,55 @@ type Env struct {
 	Progress io.Writer
 
 	cleanups []func()
+	dir      string
 }
 
 // Cleanup registers a function that [Run] calls after the last goal, to release
 // what several goals share.
 func (e *Env) Cleanup(f func()) { e.cleanups = append(e.cleanups, f) }
+
+// TempDir returns a directory that all goals share. [Run] removes it.
+func (e *Env) TempDir() (string, error) {
+	if e.dir != "" {
+		return e.dir, nil
+	}
+	dir, err := os.MkdirTemp("", "bench-")
+	if err != nil {
+		return "", fmt.Errorf("cannot create a temporary directory: %w", err)
+	}
+	e.dir = dir
+	e.Cleanup(func() {
+		if err := os.RemoveAll(dir); err != nil {
+			e.Logf("cannot remove %s: %v", dir, err)
+		}
+		e.dir = ""
+	})
+	return dir, nil
+}
+
+// Shared lets several goals report one measurement. The first call runs measure.
+func Shared[T any](measure func(context.Context, *Env) (T, error)) func(context.Context, *Env) (T, error) {
+	var (
+		once   sync.Once
+		result T
+		err    error
+	)
+	return func(ctx context.Context, env *Env) (T, error) {
+		once.Do(func() { result, err = measure(ctx, env) })
+		return result, err
+	}
+}
+
+// From returns a Goal.Run that reads its measurement from a [Shared] result.
+func From[T any](shared func(context.Context, *Env) (T, error), read func(T) Measurement) func(context.Context, *Env) (Measurement, error) {
+	return func(ctx context.Context, env *Env) (Measurement, error) {
+		result, err := shared(ctx, env)
+		if err != nil {
+			return Measurement{}, err
+		}
+		return read(result), nil
+	}
+}
 
 // Scaled returns size multiplied by the scale, and at least 1.
 func (e *Env) Scaled(size int) int { return max(1, int(float64(size)*e.Scale)) }
@@ -75,6 +121,9 @@ type Measurement struct {
 
 	// Curve is set by goals that measure scaling.
 	Curve *Curve `json:"curve,omitempty"`
+
+	// Related are further rows of the [SizingTable], which have no target.
+	Related []Curve `json:"related,omitempty"`
 }
 
 // Ratio returns the value divided by the baseline.

@@ -48,8 +48,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestGrowth uses costs at the sizes 10, 100 and 1,000. linear compares the cost
-// per item at the last two sizes; constant compares the last cost with the first.
+// TestGrowth compares the cost per item at the last two of the sizes 10, 100 and 1,000.
 func TestGrowth(t *testing.T) {
 	curve := func(values ...float64) Curve {
 		c := Curve{Unit: "s", Of: "rows"}
@@ -59,19 +58,19 @@ func TestGrowth(t *testing.T) {
 		return c
 	}
 	cases := map[string]struct {
-		reason           string
-		curve            Curve
-		linear, constant float64
+		reason string
+		curve  Curve
+		want   float64
 	}{
-		"Linear":    {"Ten times the size takes ten times as long.", curve(1, 10, 100), 1, 100},
-		"Quadratic": {"With quadratic growth, the cost per item grows with the size.", curve(1, 100, 10_000), 10, 10_000},
-		"Flat":      {"A constant cost is the same at every size.", curve(4, 4, 4), 0.1, 1},
-		"OnePoint":  {"A single point shows no growth.", curve(7), 1, 1},
+		"Linear":    {"Ten times the size takes ten times as long.", curve(1, 10, 100), 1},
+		"Quadratic": {"With quadratic growth, the cost per item grows with the size.", curve(1, 100, 10_000), 10},
+		"Flat":      {"A constant cost is the same at every size.", curve(4, 4, 4), 0.1},
+		"OnePoint":  {"A single point shows no growth.", curve(7), 1},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff([]float64{tc.linear, tc.constant}, []float64{tc.curve.LinearGrowth().Ratio(), tc.curve.ConstantGrowth().Ratio()}); diff != "" {
-				t.Errorf("%s: linear and constant growth: -want, +got:\n%s", tc.reason, diff)
+			if diff := cmp.Diff(tc.want, tc.curve.LinearGrowth().Ratio()); diff != "" {
+				t.Errorf("%s: -want, +got:\n%s", tc.reason, diff)
 			}
 		})
 	}
@@ -152,6 +151,9 @@ func TestDocument(t *testing.T) {
 	}
 	if s := string(once); !strings.HasPrefix(s, "above\n") || !strings.HasSuffix(s, "\nbelow\n") || strings.Contains(s, "old figures") || !strings.Contains(s, "| P1 | rows & more | 50 | 100 | rows/s | 0.5 | >= 0.3 | pass |") {
 		t.Errorf("Rewrite() did not replace exactly the text between the markers:\n%s", once)
+	}
+	if s := string(once); strings.Contains(s, "a note") || !strings.Contains(s, "**P9** (error): no server.") || !strings.Contains(s, "**G2** (miss): rows: 10 in 0.01 s") {
+		t.Errorf("Rewrite() must give the details of exactly the goals that did not pass:\n%s", once)
 	}
 	if _, err := Rewrite([]byte("no marks"), read); err == nil {
 		t.Error("Rewrite() without markers succeeded, want an error")

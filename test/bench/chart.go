@@ -38,10 +38,7 @@ const (
 func Chart(w io.Writer, r *Report) error {
 	p := &chart{}
 	p.text(margin, 30, "start", 18, ink, "provider-finops benchmark results")
-	p.text(margin, 50, "start", 11, grey, strings.Join(setup(r.Machine, r.Scale), ", "))
-	if len(r.exceptions()) > 0 {
-		p.text(chartWidth-margin, 30, "end", 11, grey, "Some goals used another setup; see the results.")
-	}
+	p.text(margin, 50, "start", 11, grey, r.setup())
 	y := p.bars(r, 84)
 	y = p.curves(r, y+30)
 	_, err := fmt.Fprintf(w, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %.0f" width="%d" height="%.0f" font-family="DejaVu Sans, Verdana, sans-serif">`+

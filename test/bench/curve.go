@@ -21,26 +21,13 @@ type Point struct {
 }
 
 // LinearGrowth compares the cost per item at the two largest sizes. The ratio is 1
-// for linear growth, and 10 for quadratic growth if the sizes differ tenfold.
+// for linear growth, and 10 for quadratic growth if the sizes differ tenfold. The curve must not be empty.
 func (c Curve) LinearGrowth() Measurement {
-	last, before := c.lastAnd(len(c.Points) - 2)
+	last, before := c.Points[len(c.Points)-1], c.Points[max(len(c.Points)-2, 0)]
 	return Measurement{
 		Value: last.Value / float64(last.N), Baseline: before.Value / float64(before.N), Unit: c.Unit + " each",
 		Notes: []string{c.String()}, Curve: &c,
 	}
-}
-
-// ConstantGrowth compares the values at the largest and smallest sizes. The ratio
-// is 1 if the cost is independent of the size.
-func (c Curve) ConstantGrowth() Measurement {
-	last, first := c.lastAnd(0)
-	return Measurement{Value: last.Value, Baseline: first.Value, Unit: c.Unit, Notes: []string{c.String()}, Curve: &c}
-}
-
-// lastAnd returns the last point and the one at index other. The curve must not be
-// empty.
-func (c Curve) lastAnd(other int) (last, first Point) {
-	return c.Points[len(c.Points)-1], c.Points[max(other, 0)]
 }
 
 // String formats the curve on one line.

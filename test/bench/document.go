@@ -2,6 +2,7 @@ package bench
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,6 +17,12 @@ const (
 
 	beginSizingMark = "<!-- The sizing table is written by `make bench-docs`. -->"
 	endSizingMark   = "<!-- end of the sizing table -->"
+)
+
+// The generated sections of a report without figures.
+const (
+	noResults = "No run of this version is published. `make bench` measures it on your machine.\n"
+	noSizing  = "No sizing run of this version is published. `make bench ONLY=G6,G8` measures 1,000 and 10,000 Subscriptions on your machine.\n"
 )
 
 // SizingPage is the path of the page with the sizing table, relative to the directory of
@@ -52,14 +59,9 @@ func Rewrite(document []byte, r *Report) ([]byte, error) {
 	return replaceSection(document, beginMark, endMark, Markdown(r))
 }
 
-// RewriteSizing is like [Rewrite] for the sizing table. A report without one leaves the
-// document unchanged.
+// RewriteSizing is like [Rewrite] for the sizing table.
 func RewriteSizing(document []byte, r *Report) ([]byte, error) {
-	table := SizingTable(r)
-	if table == "" {
-		return document, nil
-	}
-	return replaceSection(document, beginSizingMark, endSizingMark, table)
+	return replaceSection(document, beginSizingMark, endSizingMark, cmp.Or(SizingTable(r), noSizing))
 }
 
 func replaceSection(document []byte, begin, end, text string) ([]byte, error) {
@@ -71,14 +73,13 @@ func replaceSection(document []byte, begin, end, text string) ([]byte, error) {
 	return slices.Concat(before, []byte(begin+"\n\n"+text+"\n"+end), after), nil
 }
 
-// Markdown formats the report as Markdown.
+// Markdown formats the report as Markdown. Only goals that did not pass have their notes.
 func Markdown(r *Report) string {
-	var out strings.Builder
-	fmt.Fprintf(&out, "Measured on %s.\n\n", strings.Join(setup(r.Machine, r.Scale), ", "))
-	for _, e := range r.exceptions() {
-		fmt.Fprintf(&out, "These goals used %s instead: %s.\n\n", e.setup, strings.Join(e.goals, ", "))
+	if len(r.Results) == 0 {
+		return noResults
 	}
-	fmt.Fprintf(&out, "%d of %d goals pass.\n\n", len(r.Results)-r.Missed(), len(r.Results))
+	var out strings.Builder
+	fmt.Fprintf(&out, "One run of %.0f minutes on %s. %d of %d goals pass.\n\n", r.Took.Minutes(), r.setup(), len(r.Results)-r.Missed(), len(r.Results))
 	out.WriteString("| Goal | Description | Measured | Baseline | Unit | Ratio | Target | Result |\n|---|---|---:|---:|---|---:|---:|---|\n")
 	for i := range r.Results {
 		result := &r.Results[i]
@@ -89,15 +90,11 @@ func Markdown(r *Report) string {
 		fmt.Fprintf(&out, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", result.ID, result.Title, formatNumber(result.Measurement.Value), formatNumber(result.Measurement.Baseline),
 			result.Measurement.Unit, formatNumber(result.Ratio), result.bound(), result.verdict())
 	}
-	out.WriteString("\nRatios and details:\n\n")
+	out.WriteString("\n![Benchmark ratios and scaling curves](performance.svg)\n")
 	for i := range r.Results {
-		result := &r.Results[i]
-		fmt.Fprintf(&out, "* **%s**: %s.\n", result.ID, result.Definition)
-		if result.Err != "" {
-			fmt.Fprintf(&out, "  Error: %s.\n", strings.ReplaceAll(result.Err, "\n", " "))
-		}
-		for _, note := range result.Measurement.Notes {
-			fmt.Fprintf(&out, "  %s.\n", note)
+		if result := &r.Results[i]; !result.Pass {
+			details := cmp.Or(strings.ReplaceAll(result.Err, "\n", " "), strings.Join(result.Measurement.Notes, ". "), result.Definition)
+			fmt.Fprintf(&out, "\n**%s** (%s): %s.\n", result.ID, result.verdict(), details)
 		}
 	}
 	return out.String()

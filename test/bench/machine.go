@@ -68,12 +68,10 @@ func serverVersion(ctx context.Context, program, variable string) string {
 }
 
 // String formats the description on one line.
-func (m Machine) String() string { return strings.Join(m.parts(), ", ") }
-
-func (m Machine) parts() []string {
+func (m Machine) String() string {
 	parts := []string{fmt.Sprintf("%d CPUs (%s)", m.CPUs, m.CPU), "Linux " + m.Kernel, m.Go, "PostgreSQL " + m.Postgres + " with fsync " + m.Fsync}
 	if m.Kubernetes != "" && m.Etcd != "" {
 		parts = append(parts, "Kubernetes "+m.Kubernetes+" with etcd "+m.Etcd)
 	}
-	return parts
+	return strings.Join(parts, ", ")
 }

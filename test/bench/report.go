@@ -16,10 +16,10 @@ type Report struct {
 	Scale   float64       `json:"scale"`
 	Machine Machine       `json:"machine"`
 	Results []Result      `json:"results"`
-
-	// Updates lists the results that come from other runs; see [Merge].
-	Updates []Update `json:"updates,omitempty"`
 }
+
+// setup describes the conditions of the run.
+func (r *Report) setup() string { return r.Machine.String() + ", scale " + formatNumber(r.Scale) }
 
 // Missed returns the number of goals that did not pass.
 func (r *Report) Missed() int {
@@ -97,12 +97,10 @@ func JSON(w io.Writer, r *Report) error {
 	return e.Encode(r)
 }
 
-// Read parses a report written by [JSON]. It rejects unknown fields.
+// Read parses a report written by [JSON].
 func Read(from io.Reader) (*Report, error) {
 	r := &Report{}
-	d := json.NewDecoder(from)
-	d.DisallowUnknownFields()
-	if err := d.Decode(r); err != nil {
+	if err := json.NewDecoder(from).Decode(r); err != nil {
 		return nil, fmt.Errorf("cannot read the report: %w", err)
 	}
 	return r, nil

@@ -11,22 +11,24 @@ import (
 func SizingTable(r *Report) string {
 	var header, rows strings.Builder
 	for i := range r.Results {
-		c := r.Results[i].Measurement.Curve
-		if c == nil || c.Label == "" {
+		m := &r.Results[i].Measurement
+		if m.Curve == nil || m.Curve.Label == "" {
 			continue
 		}
 		if header.Len() == 0 {
-			header.WriteString("| " + c.Of + " |")
-			for _, p := range c.Points {
+			header.WriteString("| " + m.Curve.Of + " |")
+			for _, p := range m.Curve.Points {
 				header.WriteString(" " + thousands(p.N) + " |")
 			}
-			header.WriteString("\n|---|" + strings.Repeat("---:|", len(c.Points)) + "\n")
+			header.WriteString("\n|---|" + strings.Repeat("---:|", len(m.Curve.Points)) + "\n")
 		}
-		fmt.Fprintf(&rows, "| %s (%s) |", c.Label, r.Results[i].ID)
-		for _, p := range c.Points {
-			fmt.Fprintf(&rows, " %s %s |", formatNumber(p.Value), c.Unit)
+		for _, c := range append([]Curve{*m.Curve}, m.Related...) {
+			fmt.Fprintf(&rows, "| %s (%s) |", c.Label, r.Results[i].ID)
+			for _, p := range c.Points {
+				fmt.Fprintf(&rows, " %s %s |", formatNumber(p.Value), c.Unit)
+			}
+			rows.WriteString("\n")
 		}
-		rows.WriteString("\n")
 	}
 	return header.String() + rows.String()
 }

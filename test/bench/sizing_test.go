@@ -16,10 +16,12 @@ func TestSizingTable(t *testing.T) {
 	report := &Report{Results: []Result{
 		{ID: "P1"}, result("G2", "", "s", 1, 2), result("G6", "activation time", "s", 9.876, 1234.5678), result("G6m", "memory", "MiB", 20, 512),
 	}}
+	report.Results[3].Measurement.Related = []Curve{*result("", "CPU time", "s", 3, 4).Measurement.Curve}
 	const want = `| Subscriptions | 500 | 1,002,000 |
 |---|---:|---:|
 | activation time (G6) | 9.88 s | 1235 s |
 | memory (G6m) | 20 MiB | 512 MiB |
+| CPU time (G6m) | 3 s | 4 s |
 `
 	if diff := cmp.Diff(want, SizingTable(report)); diff != "" {
 		t.Errorf("SizingTable(): -want, +got:\n%s", diff)
@@ -50,4 +52,11 @@ func TestSizingTable(t *testing.T) {
 	}
 	check(sizing, beginSizingMark+"\n\n"+want+"\n"+endSizingMark)
 	check(results, beginMark+"\n\n"+Markdown(report)+"\n"+endMark)
+
+	// No figure of an earlier run stays.
+	if err := Publish(results, &Report{}); err != nil {
+		t.Fatal(err)
+	}
+	check(sizing, beginSizingMark+"\n\n"+noSizing+"\n"+endSizingMark)
+	check(results, beginMark+"\n\n"+noResults+"\n"+endMark)
 }

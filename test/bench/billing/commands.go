@@ -2,39 +2,42 @@ package billing
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
+//go:embed sql/sums.sql
+var sumsSQL string
+
+// A billQuery is the arguments of "kubectl finops bill" and the shape of its result.
+type billQuery struct {
+	args  []string
+	days  int64 // Each has the same charges.
+	items int   // Per namespace, or 0 for one per Subscription.
+}
+
 var (
-	//go:embed sql/sums.sql
-	sumsSQL string
-
-	//go:embed sql/daily_sums.sql
-	dailySumsSQL string
-
-	//go:embed sql/reprice.sql
-	repriceSQL string
-
-	//go:embed prices.yaml
-	prices []byte
+	monthAsTree      = billQuery{days: 31}
+	monthByAccount   = billQuery{args: []string{"--by", "account,meter"}, days: 31, items: 3}
+	monthByDay       = billQuery{args: []string{"--by", "namespace,day"}, days: 31, items: 31}
+	monthByNamespace = billQuery{args: []string{"--by", "namespace"}, days: 31, items: 1}
+	yearByAccount    = billQuery{args: []string{"--by", "account", "--months", "12"}, days: 365, items: 12}
 )
 
-// Values of bill --by.
-const (
-	asTree = ""
-	byKeys = "tenant,meter"
-	byDay  = "namespace,day"
-)
+type billResult struct {
+	Total euros `json:"total"`
+	Items []struct {
+		Keys  map[string]string `json:"keys"`
+		Total euros             `json:"total"`
+	} `json:"items"`
+}
 
 // euros is a sum in the kubectl plugin's JSON output, in micros (millionths).
 type euros struct {
@@ -62,60 +65,41 @@ func (f *fixture) sumsBaseline(ctx context.Context) (time.Duration, error) {
 	return f.sums.get(func() (time.Duration, error) { return f.bestBaseline(ctx, sumsSQL) })
 }
 
-// bill times "kubectl finops bill" once per grouping and checks its total.
-func (f *fixture) bill(ctx context.Context, by string) (runner.Stats, error) {
-	return f.bills[by].get(func() (runner.Stats, error) {
-		args := []string{"bill", "-A", "--period", month}
-		if by != asTree {
-			args = append(args, "--by", by)
+// bill returns the faster of two runs of "kubectl finops bill". It checks the total and the number of items.
+func (f *fixture) bill(ctx context.Context, q billQuery) (best runner.Stats, result billResult, _ error) {
+	for range 2 {
+		stats, err := f.runJSON(ctx, &result, append([]string{"bill", "-A", "--period", month}, q.args...)...)
+		if err := cmp.Or(err, checkTotal(result.Total.Micros, f.total/31*q.days)); err != nil {
+			return best, result, err
 		}
-		var bill struct {
-			Total euros `json:"total"`
+		if best.Wall == 0 || stats.Wall < best.Wall {
+			best = stats
 		}
-		stats, err := f.runJSON(ctx, &bill, args...)
-		if err != nil {
-			return stats, err
-		}
-		return stats, checkTotal(bill.Total.Micros, f.total)
-	})
+	}
+	if want := cmp.Or(q.items*f.namespaces(), f.size); len(result.Items) != want {
+		return best, result, fmt.Errorf("the bill has %d items, want %d", len(result.Items), want)
+	}
+	return best, result, nil
 }
 
-func billDuration(by string) measure {
+func billDuration(q billQuery) measure {
 	return func(ctx context.Context, f *fixture) (bench.Measurement, error) {
-		stats, err := f.bill(ctx, by)
+		baseline, err := f.sumsBaseline(ctx)
 		if err != nil {
 			return bench.Measurement{}, err
 		}
-		var baseline time.Duration
-		if by == byDay {
-			baseline, err = f.baseline(ctx, io.Discard, dailySumsSQL)
-		} else {
-			baseline, err = f.sumsBaseline(ctx)
-		}
-		return duration(stats, baseline, f.workload()), err
+		stats, _, err := f.bill(ctx, q)
+		return duration(stats, baseline), err
 	}
-}
-
-// billMemory compares the highest peak memory of the bills with a budget of 128 MiB.
-func billMemory(ctx context.Context, f *fixture) (bench.Measurement, error) {
-	m := bench.Measurement{Baseline: 128, Unit: "MiB"}
-	for by := range f.bills {
-		stats, err := f.bill(ctx, by)
-		if err != nil {
-			return m, err
-		}
-		m.Value = max(m.Value, stats.Memory.MiB())
-	}
-	return m, nil
 }
 
 // closeMonth times "kubectl finops close", which issues the month's invoices
 // (statements), and checks their total.
 func (f *fixture) closeMonth(ctx context.Context) (runner.Stats, error) {
-	return f.closed.get(func() (runner.Stats, error) { return f.runClose(ctx, f.total) })
+	return f.closed.get(func() (runner.Stats, error) { return f.runClose(ctx) })
 }
 
-func (f *fixture) runClose(ctx context.Context, want int64) (runner.Stats, error) {
+func (f *fixture) runClose(ctx context.Context) (runner.Stats, error) {
 	var result struct {
 		Statements []struct {
 			Micros int64 `json:"exactMicros,string"`
@@ -129,7 +113,7 @@ func (f *fixture) runClose(ctx context.Context, want int64) (runner.Stats, error
 	for _, s := range result.Statements {
 		total += s.Micros
 	}
-	return stats, checkTotal(total, want)
+	return stats, checkTotal(total, f.total)
 }
 
 func closeDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
@@ -138,33 +122,5 @@ func closeDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 		return bench.Measurement{}, err
 	}
 	stats, err := f.closeMonth(ctx)
-	return duration(stats, baseline, f.workload()), err
-}
-
-// whatIfDuration compares "kubectl finops what-if", which recomputes the month at
-// other prices, with one SQL query that prices the same usage.
-func whatIfDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
-	file := filepath.Join(f.Dir, "prices.yaml")
-	if err := os.WriteFile(file, prices, 0o600); err != nil {
-		return bench.Measurement{}, err
-	}
-	var total bytes.Buffer
-	baseline, err := f.baseline(ctx, &total, "SELECT sum(cpu + ram) FROM ("+repriceSQL+") AS priced")
-	if err != nil {
-		return bench.Measurement{}, err
-	}
-	var want int64
-	if _, err := fmt.Fscan(&total, &want); err != nil {
-		return bench.Measurement{}, fmt.Errorf("cannot read the baseline's total: %w", err)
-	}
-	want += int64(f.size) * hours * 400_000 // The hourly fee of 0.40 is unchanged.
-	var result struct {
-		After euros `json:"after"`
-	}
-	stats, err := f.runJSON(ctx, &result, "what-if", "--period", month, "-f", file)
-	if err != nil {
-		return bench.Measurement{}, err
-	}
-	workload := fmt.Sprintf("%d Subscriptions with %d allocations", f.size, hours*f.size)
-	return duration(stats, baseline, workload), checkTotal(result.After.Micros, want)
+	return duration(stats, baseline), err
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -20,6 +21,7 @@ const (
 	subscriptions = 10_000
 	hours         = 744
 	chargesEach   = hours * 3 // A fee and two meters.
+	feeMicros     = 400_000   // Per hour.
 	month         = "2026-01"
 )
 
@@ -34,6 +36,12 @@ var (
 
 	//go:embed sql/month.sql
 	monthSQL string
+
+	//go:embed sql/history.sql
+	historySQL string
+
+	//go:embed sql/forget.sql
+	forgetSQL string
 )
 
 // A fixture is the plugin and a database with one month of charges.
@@ -45,11 +53,9 @@ type fixture struct {
 	total int64 // The month's charges in micros.
 
 	// Measurements that several goals report.
-	sums    lazy[time.Duration]
-	copied  lazy[copyResult]
-	closed  lazy[runner.Stats]
-	bills   map[string]*lazy[runner.Stats]
-	exports map[string]*lazy[runner.Stats]
+	sums      lazy[time.Duration]
+	closed    lazy[runner.Stats]
+	forgotten lazy[pgconn.CommandTag]
 }
 
 // A lazy holds a result that is computed on first use.
@@ -67,18 +73,19 @@ func (l *lazy[T]) get(compute func() (T, error)) (T, error) {
 	return l.value, l.err
 }
 
-// newFixture loads size Subscriptions. The database is dropped after the last goal.
-func newFixture(ctx context.Context, plugin *runner.Runner, size int) (*fixture, error) {
-	pool, drop, err := runner.Database(ctx, plugin.Env, "billing")
+// newFixture loads the month. The database is dropped after the last goal.
+func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
+	plugin, err := runner.NewPlugin(ctx, env, "billing")
 	if err != nil {
 		return nil, err
 	}
-	plugin.Env.Cleanup(drop)
-	f := &fixture{
-		Runner: plugin, pool: pool, size: size,
-		bills:   map[string]*lazy[runner.Stats]{asTree: {}, byKeys: {}, byDay: {}},
-		exports: map[string]*lazy[runner.Stats]{"csv": {}, "parquet": {}},
+	env.Cleanup(plugin.Close)
+	pool, drop, err := runner.Database(ctx, env, "billing")
+	if err != nil {
+		return nil, err
 	}
+	env.Cleanup(drop)
+	f := &fixture{Runner: plugin, pool: pool, size: env.Scaled(subscriptions)}
 	start := time.Now()
 	if err := f.load(ctx); err != nil {
 		return nil, fmt.Errorf("cannot load the month: %w", err)
@@ -101,14 +108,17 @@ func (f *fixture) load(ctx context.Context) error {
 	if _, err := postgres.FillSums(ctx, f.pool); err != nil {
 		return err
 	}
-	f.Env.Logf("filled the sums of the month in %s", time.Since(start).Round(time.Second))
-	for _, sql := range []string{"VACUUM ANALYZE stored_charge_sums, pending_charge_sums", "CHECKPOINT"} {
+	f.Env.Logf("filled the sums of the month in %.1f s", time.Since(start).Seconds())
+	for _, sql := range []string{historySQL, "VACUUM ANALYZE stored_charge_sums, pending_charge_sums, billing_accounts, billing_periods, statements, statement_lines, billing_cutoffs", "CHECKPOINT"} {
 		if _, err := f.pool.Exec(ctx, sql); err != nil {
 			return err
 		}
 	}
 	return f.pool.QueryRow(ctx, "SELECT 31 * sum(amount) FROM day_charges").Scan(&f.total)
 }
+
+// namespaces returns the number of namespaces, each of which has an account.
+func (f *fixture) namespaces() int { return (f.size + 9) / 10 }
 
 func (f *fixture) workload() string {
 	return fmt.Sprintf("%d Subscriptions with %d charges", f.size, f.size*chargesEach)
@@ -151,9 +161,9 @@ func (f *fixture) bestBaseline(ctx context.Context, query string) (time.Duration
 }
 
 // duration compares a run of the plugin with its baseline.
-func duration(run runner.Stats, baseline time.Duration, workload string) bench.Measurement {
+func duration(run runner.Stats, baseline time.Duration) bench.Measurement {
 	return bench.Measurement{
 		Value: run.Wall.Seconds(), Baseline: baseline.Seconds(), Unit: "s",
-		Notes: []string{fmt.Sprintf("%s; the plugin used %.1f s of CPU and %v", workload, run.CPU.Seconds(), run.Memory)},
+		Notes: []string{fmt.Sprintf("the plugin used %.2f s of CPU and %v", run.CPU.Seconds(), run.Memory)},
 	}
 }

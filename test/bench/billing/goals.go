@@ -1,31 +1,26 @@
-// Package billing benchmarks the kubectl plugin on a month of charges. Each
-// benchmark also checks the plugin's result against SQL.
+// Package billing benchmarks reports, the close and the hourly run on a month of
+// charges. Each benchmark also checks its result against SQL.
 package billing
 
 import (
 	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/provider-finops/provider-finops/test/bench"
-	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
 // A measure takes one goal's measurement.
 type measure func(context.Context, *fixture) (bench.Measurement, error)
 
-// Goals returns the benchmarks of bill, what-if, close, export and the API. They share one
-// database. Each has an ID for "make bench ONLY=" and an upper limit for its ratio.
+// Goals returns benchmarks that share one database. They must run in this order, because
+// the later ones change it.
 func Goals() []bench.Goal {
-	var shared lazy[*fixture]
+	shared := bench.Shared(newFixture)
 	goal := func(id, title, ratio string, target float64, m measure) bench.Goal {
 		run := func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
-			f, err := shared.get(func() (*fixture, error) {
-				plugin, err := runner.NewPlugin(ctx, env, "billing")
-				if err != nil {
-					return nil, err
-				}
-				env.Cleanup(plugin.Close)
-				return newFixture(ctx, plugin, env.Scaled(subscriptions))
-			})
+			f, err := shared(ctx, env)
 			if err != nil {
 				return bench.Measurement{}, err
 			}
@@ -33,24 +28,27 @@ func Goals() []bench.Goal {
 		}
 		return bench.Goal{ID: id, Title: title, Ratio: ratio, Target: target, AtMost: true, Run: run}
 	}
-	const (
-		ofSums = "duration / duration of a bare sum of the month by Subscription version, source and currency"
-		ofCopy = "duration / duration of COPY TO STDOUT of a query for the same rows and columns"
-	)
+	const ofSums = "duration / duration of a bare sum of one month's rows by Subscription version, source and currency"
 	return []bench.Goal{
-		goal("B1", "bill of a month as a tree", ofSums, 1.5, billDuration(asTree)),
-		goal("B1k", "bill of a month by tenant and meter", ofSums, 1.5, billDuration(byKeys)),
-		goal("B1d", "bill of a month by namespace and day", ofSums+", and by day", 1.5, billDuration(byDay)),
-		goal("B1m", "bill memory", "peak anonymous memory of the three bills / 128 MiB", 1, billMemory),
-		goal("B4", "what-if for a month", "duration / duration of one SELECT that prices the same allocations", 2, whatIfDuration),
-		goal("B3", "closing a month", ofSums, 3, closeDuration),
-		goal("P14", "CSV export of a month", ofCopy, 2, exportDuration("csv")),
-		goal("P14p", "Parquet export of a month", ofCopy, 2, exportDuration("parquet")),
-		goal("P14m", "CSV export memory", "peak anonymous memory / 64 MiB", 1, exportMemory("csv", 64)),
-		goal("P14pm", "Parquet export memory", "peak anonymous memory / 128 MiB", 1, exportMemory("parquet", 128)),
-		goal("P14r", "CSV export memory with 24 times the rows", "peak anonymous memory by hour / peak by day, for a twentieth of the namespaces", 1.25, exportGrowth),
-		goal("B2", "bill of one namespace through the API", "duration / (2 × duration of a bare sum of its Subscriptions' month + 50 ms)", 1, apiDuration),
-		// This one is last because it changes the database.
-		goal("B6", "closing a month with accounts and terms", "duration / duration of the same close without accounts and terms", 1.25, termsDuration),
+		goal("B1", "a month's bill as a tree", ofSums, 0.1, billDuration(monthAsTree)),
+		goal("B1k", "a month by account and meter", ofSums, 0.1, billDuration(monthByAccount)),
+		goal("B1d", "a month by namespace and day", ofSums, 0.1, billDuration(monthByDay)),
+		goal("B7", "twelve months by account", ofSums, 0.2, billDuration(yearByAccount)),
+		goal("B8", "the overview page in Chromium", ofSums, 0.25, pageDuration),
+		goal("B9", "a month by namespace, against PromQL", "duration / duration of one PromQL query for the same costs", 0.05, promQLDuration),
+		goal("B2", "one namespace's bill through the API", "duration / (2 × duration of a bare sum of its Subscriptions' month + 50 ms)", 1, withoutHistory(apiDuration)),
+		goal("B3", "closing a month", ofSums, 0.5, withoutHistory(closeDuration)),
+		goal("P14", "CSV export of a month", "duration / duration of COPY TO STDOUT of a query for the same rows and columns", 2, withoutHistory(exportDuration)),
+		goal("P19", "hourly run on a month's last day", "duration / duration of a run on the first day of the next month", 1.05, withoutHistory(hourlyDuration)),
+	}
+}
+
+// withoutHistory first removes the accounts and the earlier months.
+func withoutHistory(m measure) measure {
+	return func(ctx context.Context, f *fixture) (bench.Measurement, error) {
+		if _, err := f.forgotten.get(func() (pgconn.CommandTag, error) { return f.pool.Exec(ctx, reopenSQL+forgetSQL) }); err != nil {
+			return bench.Measurement{}, fmt.Errorf("cannot remove the earlier months: %w", err)
+		}
+		return m(ctx, f)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"time"
 
 	v1 "github.com/opencontainers/image-spec/specs-go/v1"
@@ -20,8 +19,8 @@ import (
 var bareClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: readers}}
 
 // send returns the body of a successful response.
-func send(ctx context.Context, method, url, body string) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+func send(ctx context.Context, method, url string) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, method, url, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +55,7 @@ func (r *discoveryRun) readBare(ctx context.Context, method string) (float64, er
 }
 
 func readTag(ctx context.Context, method, repositoryURL, tag string) error {
-	data, err := send(ctx, method, repositoryURL+"/manifests/"+tag, "")
+	data, err := send(ctx, method, repositoryURL+"/manifests/"+tag)
 	if err != nil || method == http.MethodHead {
 		return err
 	}
@@ -65,7 +64,7 @@ func readTag(ctx context.Context, method, repositoryURL, tag string) error {
 		return err
 	}
 	for _, blob := range []v1.Descriptor{manifest.Config, manifest.Layers[0]} {
-		if _, err := send(ctx, method, repositoryURL+"/blobs/"+blob.Digest.String(), ""); err != nil {
+		if _, err := send(ctx, method, repositoryURL+"/blobs/"+blob.Digest.String()); err != nil {
 			return err
 		}
 	}
@@ -100,7 +99,6 @@ func (r *discoveryRun) firstScanBaseline(ctx context.Context) error {
 		return err
 	}
 	err := parallel(ctx, writers, len(objects), func(ctx context.Context, i int) error { return r.api.Client.Create(ctx, objects[i]) })
-	// The notifications have added versions that the first scan did not see.
-	r.first.Baseline = time.Since(start).Seconds() * float64(len(versions.Items)-notifications) / float64(len(versions.Items))
+	r.first.Baseline = time.Since(start).Seconds()
 	return err
 }

@@ -26,7 +26,6 @@ type fixture struct {
 	registry   *registrytest.Registry
 	proxy      *registrytest.Proxy // Counts the requests to registry.
 	controller *runner.Controller
-	kubeconfig string // For the controller.
 
 	stopRegistry func()
 }
@@ -45,7 +44,6 @@ func newFixture(ctx context.Context, env *bench.Env) (_ *fixture, err error) {
 	if f.api, err = f.runner.StartAPIServer(); err != nil {
 		return nil, err
 	}
-	f.kubeconfig = f.api.Kubeconfig
 	if err := catalogapitest.InstallCRDs(f.api.Config); err != nil {
 		return nil, err
 	}
@@ -75,7 +73,7 @@ func (f *fixture) close() {
 
 // start runs the provider in catalog mode with additional flags.
 func (f *fixture) start(ctx context.Context, flags ...string) (err error) {
-	f.controller, err = f.runner.StartCatalog(ctx, f.kubeconfig, flags...)
+	f.controller, err = f.runner.StartCatalog(ctx, f.api.Kubeconfig, flags...)
 	return err
 }
 

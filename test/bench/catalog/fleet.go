@@ -29,7 +29,6 @@ const (
 type fleet struct {
 	*fixture
 
-	meter            *meter
 	targets, patches int
 }
 
@@ -40,10 +39,6 @@ func newFleet(ctx context.Context, env *bench.Env) (*fleet, error) {
 		return nil, err
 	}
 	f := &fleet{fixture: base}
-	if f.meter, err = f.startMeter(ctx); err != nil {
-		base.close()
-		return nil, err
-	}
 	err = errors.Join(
 		f.api.Client.Create(ctx, &v1alpha1.Registry{ObjectMeta: inFleet("main"), Spec: v1alpha1.RegistrySpec{Hostname: f.proxy.Config.Host, PlainHTTP: true}}),
 		f.createVersion(ctx, "lib 1.0.0"),
@@ -55,11 +50,6 @@ func newFleet(ctx context.Context, env *bench.Env) (*fleet, error) {
 		return nil, err
 	}
 	return f, nil
-}
-
-func (f *fleet) close() {
-	f.fixture.close()
-	_ = f.meter.listener.Close() // It is closed only here.
 }
 
 // restart postpones resyncs. Those of thousands of RenderTasks would overlap, so that the
@@ -156,10 +146,9 @@ func (f *fleet) awaitReleases(ctx context.Context, updated func(before, after *v
 
 // A patchCost is what it took to roll out one patch version.
 type patchCost struct {
-	seconds  float64
-	cpu      cpuTime
-	apiBytes int64
-	writes   map[string]int
+	seconds float64
+	cpu     cpuTime
+	writes  map[string]int
 }
 
 func (c patchCost) String() string {
@@ -167,7 +156,7 @@ func (c patchCost) String() string {
 	for _, resource := range slices.Sorted(maps.Keys(c.writes)) {
 		writes = append(writes, fmt.Sprint(resource, " ", c.writes[resource]))
 	}
-	return fmt.Sprintf("%.1f s, %s, %.1f MiB of API traffic; writes: %s", c.seconds, c.cpu, float64(c.apiBytes)/(1<<20), strings.Join(writes, ", "))
+	return fmt.Sprintf("%.1f s, %s; writes: %s", c.seconds, c.cpu, strings.Join(writes, ", "))
 }
 
 // patch adds a version of lib and waits until the Releases report it on all Targets. It
@@ -181,7 +170,6 @@ func (f *fleet) patch(ctx context.Context) (patchCost, error) {
 		return patchCost{}, err
 	}
 	f.proxy.TakeCounts()
-	bytesBefore := f.meter.bytes.Load()
 
 	var start time.Time
 	err = f.awaitReleases(ctx, func(before, after *v1alpha1.Release) bool { return before.Status.LockDigest != after.Status.LockDigest }, func() error {
@@ -195,7 +183,6 @@ func (f *fleet) patch(ctx context.Context) (patchCost, error) {
 	if err := f.awaitIdle(ctx); err != nil {
 		return cost, err
 	}
-	cost.apiBytes = f.meter.bytes.Load() - bytesBefore
 	cost.cpu, cpuErr = f.cpuSince(ctx, cpu)
 	if cost.writes, err = f.writes(ctx); err != nil || cpuErr != nil {
 		return cost, errors.Join(err, cpuErr)

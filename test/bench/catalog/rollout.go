@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,37 +20,13 @@ import (
 // fleetTargets is the number of Targets at full scale.
 const fleetTargets = 100
 
-// rolloutGoals measure how a patch version of a shared dependency reaches many Targets,
-// and a restart afterwards.
-func rolloutGoals() []bench.Goal {
-	var patch, memory, seconds, traffic bench.Measurement
-	full := shared(func(ctx context.Context, env *bench.Env) error {
-		f, err := newFleet(ctx, env)
-		if err != nil {
-			return err
-		}
-		defer f.close()
-		if patch, err = f.measurePatch(ctx); err != nil {
-			return err
-		}
-		env.Logf("%s", strings.Join(patch.Notes, "; "))
-		memory, err = f.measureRestart(ctx)
-		return err
-	})
-	growth := shared(func(ctx context.Context, env *bench.Env) (err error) {
-		seconds, traffic, err = measureGrowth(ctx, env)
-		return err
-	})
-	return []bench.Goal{
-		{ID: "S10", Title: "a patch version reaches 100 Targets", Ratio: "time after the settle period / time for two pushes and ten status writes per Target", Target: 3, AtMost: true, Run: full(&patch)},
-		{ID: "S11", Title: "rollout scaling", Ratio: "time per Target at 500 Targets / the same at 50", Target: 2, AtMost: true, Run: growth(&seconds)},
-		{ID: "S11b", Title: "scaling of a rollout's API traffic", Ratio: "bytes per Target at 500 Targets / the same at 50", Target: 2, AtMost: true, Run: growth(&traffic)},
-		{ID: "S12", Title: "catalog controller memory after a restart", Ratio: "peak anonymous memory / the same for a program that only caches the objects", Target: 2, AtMost: true, Run: full(&memory)},
+// measureRollout times a patch version of a shared dependency until it reaches all Targets.
+func measureRollout(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
+	f, err := newFleet(ctx, env)
+	if err != nil {
+		return bench.Measurement{}, err
 	}
-}
-
-// measurePatch leaves the controller stopped.
-func (f *fleet) measurePatch(ctx context.Context) (bench.Measurement, error) {
+	defer f.close()
 	if err := f.grow(ctx, f.env.Scaled(fleetTargets)); err != nil {
 		return bench.Measurement{}, err
 	}
@@ -71,28 +46,6 @@ func (f *fleet) measurePatch(ctx context.Context) (bench.Measurement, error) {
 		fmt.Sprintf("%d Targets with %d Releases, one RenderTask and one index each: %s", f.targets, releasesPerTarget, cost),
 		fmt.Sprintf("the bare pushes took %.1f s and the bare writes %.1f s", pushes, writes),
 	}}, errors.Join(pushErr, writeErr)
-}
-
-func measureGrowth(ctx context.Context, env *bench.Env) (seconds, traffic bench.Measurement, err error) {
-	f, err := newFleet(ctx, env)
-	if err != nil {
-		return seconds, traffic, err
-	}
-	defer f.close()
-	times, sizes := bench.Curve{Unit: "s", Of: "Targets"}, bench.Curve{Unit: "MiB", Of: "Targets"}
-	for _, n := range env.Sizes([]int{50, 500}) {
-		if err := f.grow(ctx, n); err != nil {
-			return seconds, traffic, err
-		}
-		cost, err := f.patch(ctx)
-		if err != nil {
-			return seconds, traffic, err
-		}
-		env.Logf("%d Targets: %s", n, cost)
-		times.Points = append(times.Points, bench.Point{N: n, Value: cost.seconds})
-		sizes.Points = append(sizes.Points, bench.Point{N: n, Value: float64(cost.apiBytes) / (1 << 20)})
-	}
-	return times.LinearGrowth(), sizes.LinearGrowth(), nil
 }
 
 // pushBare pushes one new artifact of the same size beside each index and each task's

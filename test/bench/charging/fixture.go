@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
+	"github.com/provider-finops/provider-finops/test/bench/stubapi"
 )
 
 // fixture runs the provider in charge mode.
@@ -35,9 +36,9 @@ func (r *fixture) run(ctx context.Context, kubeconfig string, pool *pgxpool.Pool
 }
 
 // serve starts a stub API server with size Subscriptions.
-func (r *fixture) serve(size int) (api *stubAPI, kubeconfig string, stop func(), err error) {
-	api = &stubAPI{size: size}
-	server := httptest.NewServer(api.handler())
+func (r *fixture) serve(size int) (api *stubapi.Server, kubeconfig string, stop func(), err error) {
+	api = &stubapi.Server{Size: size, Subscription: subscription, Offering: offering()}
+	server := httptest.NewServer(api.Handler())
 	kubeconfig, err = r.Kubeconfig(server.URL)
 	return api, kubeconfig, server.Close, err
 }
@@ -45,11 +46,7 @@ func (r *fixture) serve(size int) (api *stubAPI, kubeconfig string, stop func(),
 // database returns a migrated database with hourCount hours of allocations from
 // activatedAt on. Each hour has items rows spread over size namespaces.
 func (r *fixture) database(ctx context.Context, hourCount, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
-	return database(ctx, r.Env, hourCount, items, size)
-}
-
-func database(ctx context.Context, env *bench.Env, hourCount, items, size int) (_ *pgxpool.Pool, drop func(), err error) {
-	pool, drop, err := runner.Database(ctx, env, "charging")
+	pool, drop, err := runner.Database(ctx, r.Env, "charging")
 	if err != nil {
 		return nil, nil, err
 	}

@@ -12,15 +12,12 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/runner"
 )
 
-// results are shared by the memory and throughput benchmarks. They cover four
-// runs: without Subscriptions (idle), of a first day, of that day again (replay),
-// and of one large hour.
+// results describe a first day, which charges 24 hours into a database without charges.
 type results struct {
-	subscriptions, items int
-	rows                 int64 // Charge rows of the first day.
-
-	idle, first, replay, large runner.Stats
-	statement                  time.Duration
+	subscriptions int
+	rows          int64
+	first         runner.Stats
+	statement     time.Duration
 }
 
 // measure alternates the baseline and the first day twice, and keeps the faster of each,
@@ -35,7 +32,7 @@ func measure(ctx context.Context, env *bench.Env) (*results, error) {
 	var rounds [2]results
 	for i := range rounds {
 		f := &rounds[i]
-		f.subscriptions, f.items = env.Scaled(subscriptions), env.Scaled(hourItems)
+		f.subscriptions = env.Scaled(subscriptions)
 		if f.statement, err = r.oneStatement(ctx, f.subscriptions); err != nil {
 			return nil, err
 		}
@@ -48,12 +45,11 @@ func measure(ctx context.Context, env *bench.Env) (*results, error) {
 		f, other = other, f
 	}
 	f.statement = min(f.statement, other.statement)
-	f.first.Memory, f.replay.Memory = f.first.Memory.Max(other.first.Memory), f.replay.Memory.Max(other.replay.Memory)
-	f.large, err = r.chargeHour(ctx, f.items, f.subscriptions)
-	return f, err
+	f.first.Memory = f.first.Memory.Max(other.first.Memory)
+	return f, nil
 }
 
-// firstDay charges a day on a database without charges, then repeats the run. Each
+// firstDay charges a day on a database without charges. Each
 // Subscription gets three rows an hour (fee, CPU and memory) and a fee row for the
 // hour in progress.
 func (r *fixture) firstDay(ctx context.Context, f *results) error {
@@ -62,16 +58,6 @@ func (r *fixture) firstDay(ctx context.Context, f *results) error {
 		return err
 	}
 	defer drop()
-	_, emptyKubeconfig, stop, err := r.serve(0)
-	if err != nil {
-		return err
-	}
-	f.idle, err = r.run(ctx, emptyKubeconfig, pool, activatedAt.Add(hours*time.Hour))
-	stop()
-	if err != nil {
-		return err
-	}
-
 	api, kubeconfig, stop, err := r.serve(f.subscriptions)
 	if err != nil {
 		return err
@@ -87,11 +73,10 @@ func (r *fixture) firstDay(ctx context.Context, f *results) error {
 	if want := int64(f.subscriptions) * (hours*3 + 1); f.rows != want {
 		return fmt.Errorf("%d rows were charged, want %d", f.rows, want)
 	}
-	if want := int64(f.subscriptions); api.patched.Load() != want {
-		return fmt.Errorf("%d statuses were written, want %d", api.patched.Load(), want)
+	if want := int64(f.subscriptions); api.Patched.Load() != want {
+		return fmt.Errorf("%d statuses were written, want %d", api.Patched.Load(), want)
 	}
-	f.replay, err = r.run(ctx, kubeconfig, pool, activatedAt.Add(hours*time.Hour))
-	return err
+	return nil
 }
 
 // oneStatement times a single INSERT ... SELECT that writes the charge rows of the

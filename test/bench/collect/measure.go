@@ -14,7 +14,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/provider-finops/provider-finops/internal/clients/opencost"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/test/bench"
 	"github.com/provider-finops/provider-finops/test/bench/runner"
@@ -65,38 +64,23 @@ func measure(ctx context.Context, env *bench.Env) (_ *results, err error) {
 	}
 	defer stop()
 
-	f := &results{nameBytes: r.hour.nameBytes, itemBytes: r.hour.bytes / int64(env.Scaled(items))}
-	if f.decoded, f.decodedBytes, err = r.decode(ctx); err != nil {
-		return nil, err
+	f := &results{rows: hours * env.Scaled(items), itemBytes: r.hour.bytes / int64(env.Scaled(items))}
+	for range 2 { // Machine load can change within a minute.
+		if err := r.load(ctx, f); err != nil {
+			return nil, err
+		}
 	}
-	return f, r.measure(ctx, f)
+	return f, nil
 }
 
-func (r *fixture) measure(ctx context.Context, f *results) error {
-	pool, drop, err := r.database(ctx, 0)
-	if err != nil {
-		return err
-	}
-	f.single, err = r.collect(ctx, pool, "HOURS_LOOKBACK=0", "MAX_BACKFILL_HOURS=0")
-	drop()
-	if err != nil {
-		return err
-	}
-	// To reduce noise, alternate the runs twice and keep the faster time of each,
-	// including the baseline.
-	for range 2 {
-		if err := r.load(ctx, f); err != nil {
-			return err
-		}
-		if err := r.replay(ctx, f); err != nil {
-			return err
-		}
-	}
-	return nil
+type results struct {
+	rows              int
+	itemBytes         int64
+	collected, copied runner.Stats
 }
 
 // fastest returns the timings of the faster run and the peak memory of both.
-func fastest(before, now runStats) runStats {
+func fastest(before, now runner.Stats) runner.Stats {
 	if before.Wall == 0 {
 		return now
 	}
@@ -116,146 +100,39 @@ func (r *fixture) load(ctx context.Context, f *results) error {
 	}
 	defer drop()
 	r.Env.Logf("collecting %d hours of %d items", hours, r.Env.Scaled(items))
-	collected, err := r.collect(ctx, pool, finalHoursEnv...)
+	collected, err := r.collect(ctx, pool, f.rows)
 	if err != nil {
 		return err
 	}
-	f.closed = fastest(f.closed, collected)
-	if err := r.measureSize(ctx, pool, f); err != nil {
-		return err
-	}
+	f.collected = fastest(f.collected, collected)
 
 	r.Env.Logf("copying the same rows")
 	if err := r.dumpRows(ctx, pool); err != nil {
 		return err
 	}
 	copied, err := r.rawCopy(ctx)
-	f.raw = fastest(f.raw, copied)
+	f.copied = fastest(f.copied, copied)
 	return err
 }
 
-// replay collects the same hours twice. They stay open (not final), so the second
-// run fetches them again and should write nothing.
-func (r *fixture) replay(ctx context.Context, f *results) error {
-	pool, drop, err := r.database(ctx, hours)
-	if err != nil {
-		return err
-	}
-	defer drop()
-	r.Env.Logf("collecting %d hours that stay open, twice", hours)
-	first, err := r.collect(ctx, pool, openHoursEnv...)
-	if err != nil {
-		return err
-	}
-	f.first = fastest(f.first, first)
-	once := results{}
-	if err := r.measureSize(ctx, pool, &once); err != nil {
-		return err
-	}
-	before, err := tuples(ctx, pool)
-	if err != nil {
-		return err
-	}
-	again, err := r.collect(ctx, pool, openHoursEnv...)
-	if err != nil {
-		return err
-	}
-	f.replay = fastest(f.replay, again)
-	after, err := tuples(ctx, pool)
-	if err != nil {
-		return err
-	}
-	f.inserted += after[0] - before[0]
-	f.updated += after[1] - before[1]
-	twice := results{}
-	if err := r.measureSize(ctx, pool, &twice); err != nil {
-		return err
-	}
-	f.growth = float64(twice.tableBytes) / float64(once.tableBytes)
-	return nil
-}
-
-// measureSize records the row count and the table and index sizes.
-func (r *fixture) measureSize(ctx context.Context, pool *pgxpool.Pool, f *results) error {
-	err := pool.QueryRow(ctx, `SELECT (SELECT count(*) FROM provider_allocations), sum(pg_total_relation_size(inhrelid)), sum(pg_relation_size(inhrelid))
-		FROM pg_inherits WHERE inhparent = 'provider_allocations'::regclass AND pg_relation_size(inhrelid) > 0`).Scan(&f.rows, &f.tableBytes, &f.heapBytes)
-	if err != nil {
-		return fmt.Errorf("cannot read the table size: %w", err)
-	}
-	if want := int64(hours * r.Env.Scaled(items)); f.rows != want {
-		return fmt.Errorf("%d rows were collected, want %d", f.rows, want)
-	}
-	return nil
-}
-
-// Collector settings: the default lookback plus a backfill. A long SETTLE_DELAY
-// keeps the hours open, so that the next run fetches them again.
-var (
-	finalHoursEnv = []string{"HOURS_LOOKBACK=5", "MAX_BACKFILL_HOURS=" + strconv.Itoa(hours-1)}
-	openHoursEnv  = append([]string{"SETTLE_DELAY=1000h"}, finalHoursEnv...)
-)
-
-// collect runs the collector and records its WAL volume.
-func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
+// collect runs the collector with the default lookback plus a backfill, and counts its rows.
+func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, want int) (runner.Stats, error) {
 	if err := runner.Checkpoint(ctx, pool); err != nil {
-		return runStats{}, err
+		return runner.Stats{}, err
 	}
-	from, err := walPosition(ctx, pool)
+	stats, err := r.Run(ctx, []string{"--mode=cronjob"},
+		"KUBECONFIG="+r.kubeconfig, "COSTJOB_NAMESPACE="+namespace, "COSTJOB_NAME="+costJob,
+		"POSTGRES_CONNECTION_STRING="+pool.Config().ConnString(), "OPENCOST_CONNECTION_STRING="+r.url,
+		"SCHEDULED_TIMESTAMP="+r.pinned.Format(time.RFC3339), "OPENCOST_FETCH_TIMEOUT=10m", "HTTP_CLIENT_TIMEOUT=10m",
+		"HOURS_LOOKBACK=5", "MAX_BACKFILL_HOURS="+strconv.Itoa(hours-1))
 	if err != nil {
-		return runStats{}, err
+		return stats, err
 	}
-	p, err := r.run(ctx, pool, variables...)
-	if err != nil {
-		return runStats{}, err
+	var rows int
+	if err = pool.QueryRow(ctx, "SELECT count(*) FROM provider_allocations").Scan(&rows); err == nil && rows != want {
+		err = fmt.Errorf("%d rows were collected, want %d", rows, want)
 	}
-	to, err := walPosition(ctx, pool)
-	p.wal = to - from
-	return p, err
-}
-
-func (r *fixture) run(ctx context.Context, pool *pgxpool.Pool, variables ...string) (runStats, error) {
-	variables = append([]string{
-		"KUBECONFIG=" + r.kubeconfig, "COSTJOB_NAMESPACE=" + namespace, "COSTJOB_NAME=" + costJob,
-		"POSTGRES_CONNECTION_STRING=" + pool.Config().ConnString(), "OPENCOST_CONNECTION_STRING=" + r.url,
-		"SCHEDULED_TIMESTAMP=" + r.pinned.Format(time.RFC3339), "OPENCOST_FETCH_TIMEOUT=10m", "HTTP_CLIENT_TIMEOUT=10m",
-	}, variables...)
-	p, err := r.Run(ctx, []string{"--mode=cronjob"}, variables...)
-	if err != nil {
-		return runStats{}, err
-	}
-	return runStats{Stats: p}, r.waitForDisconnect(ctx, pool)
-}
-
-// waitForDisconnect waits for the collector's sessions to end, which flushes their
-// statistics.
-func (r *fixture) waitForDisconnect(ctx context.Context, pool *pgxpool.Pool) error {
-	for connected := true; connected; {
-		err := pool.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
-			WHERE datname = current_database() AND application_name = 'provider-finops allocations')`).Scan(&connected)
-		if err != nil {
-			return fmt.Errorf("cannot wait for the collector to disconnect: %w", err)
-		}
-	}
-	return nil
-}
-
-// decode fetches and decodes every hour and discards the items.
-func (r *fixture) decode(ctx context.Context) (took time.Duration, read int64, err error) {
-	client, err := opencost.New(r.url, opencost.Options{Timeout: 10 * time.Minute})
-	if err != nil {
-		return 0, 0, err
-	}
-	start := time.Now()
-	for n := range hours {
-		h := r.pinned.Add(-time.Duration(n) * time.Hour)
-		for _, err := range client.Allocations(ctx, opencost.Query{Start: h, End: h.Add(time.Hour), Aggregate: "namespace,pod,container", Step: "1h"}) {
-			if err != nil {
-				return 0, 0, err
-			}
-		}
-		read += r.hour.bytes
-	}
-	return time.Since(start), read, nil
+	return stats, err
 }
 
 // dumpRows writes the rows to a file in primary key order.
@@ -272,34 +149,34 @@ func (r *fixture) dumpRows(ctx context.Context, from *pgxpool.Pool) (err error) 
 }
 
 // rawCopy times a COPY of the dumped rows into a new database.
-func (r *fixture) rawCopy(ctx context.Context) (runStats, error) {
+func (r *fixture) rawCopy(ctx context.Context) (runner.Stats, error) {
 	file, err := os.Open(filepath.Join(r.Dir, "rows"))
 	if err != nil {
-		return runStats{}, fmt.Errorf("cannot read the rows: %w", err)
+		return runner.Stats{}, fmt.Errorf("cannot read the rows: %w", err)
 	}
 	defer file.Close() //nolint:errcheck // Read-only file.
 
 	pool, drop, err := r.database(ctx, 0)
 	if err != nil {
-		return runStats{}, err
+		return runner.Stats{}, err
 	}
 	defer drop()
 	if _, err := postgres.EnsureMonths(ctx, pool, r.pinned.Add(-hours*time.Hour), r.pinned); err != nil {
-		return runStats{}, err
+		return runner.Stats{}, err
 	}
 	if err := execSQL(ctx, pool, `INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, content_hash)
 		VALUES ('default', 'finops', 'tariff', gen_random_uuid(), 1, 'EUR', 'hash')`); err != nil {
-		return runStats{}, err
+		return runner.Stats{}, err
 	}
 	if err := runner.Checkpoint(ctx, pool); err != nil {
-		return runStats{}, err
+		return runner.Stats{}, err
 	}
 	start := time.Now()
 	err = pool.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
 		_, err := c.Conn().PgConn().CopyFrom(ctx, file, "COPY provider_allocations FROM STDIN (FORMAT binary)")
 		return err
 	})
-	return runStats{Stats: runner.Stats{Wall: time.Since(start)}}, err
+	return runner.Stats{Wall: time.Since(start)}, err
 }
 
 // database returns a migrated database. If backlogHours is positive, it records
@@ -314,24 +191,6 @@ func (r *fixture) database(ctx context.Context, backlogHours int) (_ *pgxpool.Po
 			VALUES ('default', 'namespace,pod,container', $1, 'empty', now())`, r.pinned.Add(-time.Duration(backlogHours)*time.Hour))
 	}
 	return pool, drop, err
-}
-
-// tuples returns the number of inserted tuples and of updated or deleted tuples in
-// all tables.
-func tuples(ctx context.Context, pool *pgxpool.Pool) (n [2]int64, err error) {
-	err = pool.QueryRow(ctx, "SELECT sum(n_tup_ins)::bigint, sum(n_tup_upd + n_tup_del)::bigint FROM pg_stat_user_tables").Scan(&n[0], &n[1])
-	if err != nil {
-		err = fmt.Errorf("cannot read the tuple counters: %w", err)
-	}
-	return n, err
-}
-
-func walPosition(ctx context.Context, pool *pgxpool.Pool) (bytes int64, err error) {
-	err = pool.QueryRow(ctx, "SELECT pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint").Scan(&bytes)
-	if err != nil {
-		err = fmt.Errorf("cannot read the WAL position: %w", err)
-	}
-	return bytes, err
 }
 
 func execSQL(ctx context.Context, pool *pgxpool.Pool, sql string) error {

@@ -21,31 +21,20 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/catalog"
 	"github.com/provider-finops/provider-finops/test/bench/charging"
 	"github.com/provider-finops/provider-finops/test/bench/collect"
-	"github.com/provider-finops/provider-finops/test/bench/growth"
-	"github.com/provider-finops/provider-finops/test/bench/impact"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
-	"github.com/provider-finops/provider-finops/test/bench/meters"
 	"github.com/provider-finops/provider-finops/test/bench/resolver"
-	"github.com/provider-finops/provider-finops/test/bench/upgrade"
 )
 
 // goals returns all goals in the order they run.
 func goals() []bench.Goal {
 	return slices.Concat[[]bench.Goal](
 		collect.Goals(),
-		meters.Goals(),
 		charging.Goals(),
-		lifecycle.Goals(),
-		lifecycle.StatusSize(),
-		impact.Goals(),
-		growth.Goals(),
-		charging.Growth(),
-		collect.Growth(),
-		lifecycle.Sizing(),
 		billing.Goals(),
+		lifecycle.Goals(),
+		lifecycle.Sizing(),
 		resolver.Goals(),
 		catalog.Goals(),
-		upgrade.Goals(),
 	)
 }
 
@@ -76,7 +65,7 @@ func Run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	selected, err := selectGoals(goals(), o.only)
+	selected, err := selectGoals(os.Stderr, goals(), o.only)
 	if err != nil {
 		return err
 	}
@@ -130,23 +119,16 @@ func measure(ctx context.Context, o options, selected []bench.Goal) error {
 	return nil
 }
 
-// document inserts the last report into the manual.
+// document replaces the published run with the last one.
 func document(o options) error {
 	report, err := read(filepath.Join(o.out, "bench.json"))
 	if err != nil {
 		return fmt.Errorf("cannot read the last report (run make bench first): %w", err)
 	}
-	base := strings.TrimSuffix(o.document, filepath.Ext(o.document))
-	// Goals that the last run left out keep their published results.
-	if published, err := read(base + ".json"); err == nil {
-		report = bench.Merge(published, report, ids(goals()))
-	} else if !errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("cannot read the published results: %w", err)
-	}
 	if err := bench.Publish(o.document, report); err != nil {
 		return err
 	}
-	return writeAll(base, report)
+	return writeAll(strings.TrimSuffix(o.document, filepath.Ext(o.document)), report)
 }
 
 func read(path string) (*bench.Report, error) {
@@ -173,19 +155,28 @@ func ids(goals []bench.Goal) []string {
 	return all
 }
 
-func selectGoals(all []bench.Goal, only string) ([]bench.Goal, error) {
+// selectGoals keeps the order of all, because later goals change the data of earlier ones.
+// It tells w what replaced each retired goal.
+func selectGoals(w io.Writer, all []bench.Goal, only string) ([]bench.Goal, error) {
 	if only == "" {
 		return all, nil
 	}
-	var selected []bench.Goal
+	wanted := map[string]bool{}
 	for id := range strings.SplitSeq(only, ",") {
-		i := slices.IndexFunc(all, func(g bench.Goal) bool { return g.ID == strings.TrimSpace(id) })
-		if i < 0 {
+		id = strings.TrimSpace(id)
+		if note, ok := retired()[id]; ok {
+			fmt.Fprintf(w, "%s is retired: %s.\n", id, note)
+			continue
+		}
+		if !slices.Contains(ids(all), id) {
 			return nil, fmt.Errorf("unknown goal %q; valid goals are %s", id, strings.Join(ids(all), ", "))
 		}
-		selected = append(selected, all[i])
+		wanted[id] = true
 	}
-	return selected, nil
+	if len(wanted) == 0 {
+		return nil, fmt.Errorf("all selected goals are retired; valid goals are %s", strings.Join(ids(all), ", "))
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(g bench.Goal) bool { return !wanted[g.ID] }), nil
 }
 
 func write(path string, content func(io.Writer) error) (err error) {

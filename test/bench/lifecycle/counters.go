@@ -21,10 +21,6 @@ type counters struct {
 	lastStatement float64 // Unix time of the controller's last SQL statement.
 }
 
-func (c counters) since(before counters) counters {
-	return counters{c.reconciles - before.reconciles, c.writes - before.writes, c.lastStatement - before.lastStatement}
-}
-
 func (f *fixture) count(ctx context.Context) (counters, error) {
 	reconciles, err := f.reconciles(ctx)
 	if err != nil {

@@ -182,7 +182,7 @@ func (f *fixture) rawRate(ctx context.Context, n int) (float64, error) {
 // rawRateAround returns the harmonic mean of the raw rate before and after do,
 // because machine load can change within a minute.
 func (f *fixture) rawRateAround(ctx context.Context, do func() error) (float64, error) {
-	before, err := f.rawRate(ctx, sampleSize)
+	before, err := f.rawRate(ctx, f.env.Scaled(sampleSize))
 	if err != nil {
 		return 0, err
 	}
@@ -192,7 +192,7 @@ func (f *fixture) rawRateAround(ctx context.Context, do func() error) (float64, 
 	if err := f.stopController(); err != nil {
 		return 0, err
 	}
-	after, err := f.rawRate(ctx, sampleSize)
+	after, err := f.rawRate(ctx, f.env.Scaled(sampleSize))
 	f.env.Logf("%.0f raw status writes/s before, %.0f after", before, after)
 	return 2 / (1/before + 1/after), err
 }

@@ -20,6 +20,7 @@ type fixture struct {
 	clock      clock.PassiveClock
 	provider   *runner.Runner
 	server     *runner.APIServer
+	kubeconfig string // For the controller.
 	db         runner.DB
 	controller *runner.Controller // Nil while stopped.
 }
@@ -41,7 +42,7 @@ func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 		provider.Close()
 		return nil, err
 	}
-	return &fixture{Client: server.Client, env: env, clock: clock.RealClock{}, provider: provider, server: server, db: db}, nil
+	return &fixture{Client: server.Client, env: env, clock: clock.RealClock{}, provider: provider, server: server, kubeconfig: server.Kubeconfig, db: db}, nil
 }
 
 func (f *fixture) stop() error {
@@ -52,7 +53,7 @@ func (f *fixture) stop() error {
 }
 
 func (f *fixture) startController(ctx context.Context, flags ...string) (err error) {
-	f.controller, err = f.provider.StartController(ctx, f.server.Kubeconfig, f.db.DSN, flags...)
+	f.controller, err = f.provider.StartController(ctx, f.kubeconfig, f.db.DSN, flags...)
 	return err
 }
 

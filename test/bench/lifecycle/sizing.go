@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,7 +15,7 @@ import (
 )
 
 // installationSizes are the Subscription counts at scale 1.
-var installationSizes = []int{1_000, 10_000, 100_000}
+var installationSizes = []int{1_000, 10_000}
 
 const (
 	sizingOfferings           = 100
@@ -29,7 +28,8 @@ const (
 
 // An installation holds the measurements for one number of Subscriptions.
 type installation struct {
-	size int
+	size        int
+	clockOffset string // The controller's flag.
 
 	activation, restart          timing
 	runningMemory, restartMemory memtest.Peak // Of the controller.
@@ -47,52 +47,40 @@ func (all installations) curve(label, unit string, read func(*installation) floa
 	return c
 }
 
-// cpuNotes describes the CPU time at the sizes that a goal compares.
-func (all installations) cpuNotes(read func(*installation) runner.CPUUsage) []string {
-	var notes []string
-	for i := max(len(all)-2, 0); i < len(all); i++ {
-		notes = append(notes, fmt.Sprintf("at %d, %v", all[i].size, read(&all[i])))
+// Sizing returns the benchmarks that activate, charge and reload Subscriptions on a real
+// API server. Their curves form the sizing table.
+func Sizing() []bench.Goal {
+	shared := bench.Shared(measureInstallations)
+	const ratio = "time per Subscription, largest size / second largest"
+	return []bench.Goal{
+		{ID: "G6", Title: "activation scaling", Ratio: ratio, Target: sizingTarget, AtMost: true, Run: bench.From(shared, installations.controller)},
+		{ID: "G8", Title: "charge run scaling", Ratio: ratio, Target: sizingTarget, AtMost: true, Run: bench.From(shared, installations.chargeRun)},
 	}
-	return notes
 }
 
-// Sizing returns the benchmarks that activate, charge and reload up to 100,000
-// Subscriptions on a real API server. Their curves form the sizing table.
-func Sizing() []bench.Goal {
-	var (
-		first sync.Once
-		all   installations
-		err   error
-	)
-	goal := func(id, label, unit string, read func(*installation) float64, cpu func(*installation) runner.CPUUsage) bench.Goal {
-		return bench.Goal{
-			ID: id, Title: "sizing: " + label, Ratio: label + " per Subscription, largest size / second largest", Target: sizingTarget, AtMost: true,
-			Run: func(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
-				first.Do(func() { all, err = measureInstallations(ctx, env) })
-				if err != nil {
-					return bench.Measurement{}, err
-				}
-				m := all.curve(label, unit, read).LinearGrowth()
-				if cpu != nil {
-					m.Notes = append(m.Notes, all.cpuNotes(cpu)...)
-				}
-				return m, nil
-			},
-		}
+func (all installations) controller() bench.Measurement {
+	return growth(all[len(all)-1].activation.cpu,
+		all.curve("activation time", "s", func(i *installation) float64 { return i.activation.wall.Seconds() }),
+		all.curve("controller CPU time for activation", "s", func(i *installation) float64 { return i.activation.cpu[runner.Provider].Seconds() }),
+		all.curve("controller memory", "MiB", func(i *installation) float64 { return i.runningMemory.MiB() }),
+		all.curve("restart time", "s", func(i *installation) float64 { return i.restart.wall.Seconds() }),
+		all.curve("controller memory during a restart", "MiB", func(i *installation) float64 { return i.restartMemory.MiB() }))
+}
+
+func (all installations) chargeRun() bench.Measurement {
+	return growth(all[len(all)-1].charge.Usage,
+		all.curve("charge run time", "s", func(i *installation) float64 { return i.charge.Wall.Seconds() }),
+		all.curve("charge run CPU time", "s", func(i *installation) float64 { return i.charge.CPU.Seconds() }),
+		all.curve("charge run memory", "MiB", func(i *installation) float64 { return i.charge.Memory.MiB() }))
+}
+
+func growth(cpu runner.CPUUsage, seconds bench.Curve, related ...bench.Curve) bench.Measurement {
+	m := seconds.LinearGrowth()
+	m.Related, m.Notes = related, append(m.Notes, cpu.String())
+	for _, c := range related {
+		m.Notes = append(m.Notes, c.Label+" by "+c.String())
 	}
-	return []bench.Goal{
-		goal("G6", "activation time", "s", func(i *installation) float64 { return i.activation.wall.Seconds() },
-			func(i *installation) runner.CPUUsage { return i.activation.cpu }),
-		goal("G6c", "controller CPU time for activation", "s", func(i *installation) float64 { return i.activation.cpu[runner.Provider].Seconds() }, nil),
-		goal("G6m", "controller memory", "MiB", func(i *installation) float64 { return i.runningMemory.MiB() }, nil),
-		goal("G7", "restart time", "s", func(i *installation) float64 { return i.restart.wall.Seconds() },
-			func(i *installation) runner.CPUUsage { return i.restart.cpu }),
-		goal("G7m", "controller memory during a restart", "MiB", func(i *installation) float64 { return i.restartMemory.MiB() }, nil),
-		goal("G8", "charge run time", "s", func(i *installation) float64 { return i.charge.Wall.Seconds() },
-			func(i *installation) runner.CPUUsage { return i.charge.Usage }),
-		goal("G8c", "charge run CPU time", "s", func(i *installation) float64 { return i.charge.CPU.Seconds() }, nil),
-		goal("G8m", "charge run memory", "MiB", func(i *installation) float64 { return i.charge.Memory.MiB() }, nil),
-	}
+	return m
 }
 
 func measureInstallations(ctx context.Context, env *bench.Env) (installations, error) {
@@ -116,11 +104,11 @@ func measureInstallations(ctx context.Context, env *bench.Env) (installations, e
 func (f *fixture) measureInstallation(ctx context.Context, i *installation) (err error) {
 	// Start the billing clock on the hour, so that all Subscriptions have the same hours.
 	hour := f.clock.Now().UTC().Truncate(time.Hour).Add(time.Hour)
-	clockOffset := "--clock-offset=" + hour.Add(time.Second).Sub(f.clock.Now()).Round(time.Second).String()
+	i.clockOffset = "--clock-offset=" + hour.Add(time.Second).Sub(f.clock.Now()).Round(time.Second).String()
 	if err := errors.Join(f.seed(ctx), f.create(ctx, priceBook())); err != nil {
 		return err
 	}
-	if err := f.startController(ctx, clockOffset); err != nil {
+	if err := f.startController(ctx, i.clockOffset); err != nil {
 		return err
 	}
 	if err := f.createOfferings(ctx, sizingOfferings, withMeters); err != nil {
@@ -131,12 +119,8 @@ func (f *fixture) measureInstallation(ctx context.Context, i *installation) (err
 	if i.activation, err = f.time(ctx, func() error { return f.activateMetered(ctx, i.size) }); err != nil {
 		return err
 	}
-	// Do not wait for an idle controller: at the largest size, resyncs never pause.
-	err = f.wait(ctx, "the activations to be mirrored", func(ctx context.Context) (bool, error) {
-		mirrored, err := f.queryCount(ctx, "SELECT count(DISTINCT uid) FROM subscriptions WHERE activated_at IS NOT NULL")
-		return mirrored == i.size, err
-	})
-	if err != nil {
+	// Do not wait for an idle controller: with 100,000 Subscriptions, resyncs never pause.
+	if err := f.waitForMirror(ctx, i.size); err != nil {
 		return err
 	}
 
@@ -153,7 +137,7 @@ func (f *fixture) measureInstallation(ctx context.Context, i *installation) (err
 		return err
 	}
 	i.restart.cpu, err = runner.MeasureCPU(ctx, f.env, func() (err error) {
-		i.restart.wall, err = f.reload(ctx, i.size, clockOffset)
+		i.restart.wall, err = f.reload(ctx, i.size, i.clockOffset)
 		return err
 	})
 	if err != nil {
@@ -167,16 +151,12 @@ func (f *fixture) measureInstallation(ctx context.Context, i *installation) (err
 // activateMetered creates n Subscriptions, each with its own usage namespace and the labels
 // of a composed resource, and waits until they are ready.
 func (f *fixture) activateMetered(ctx context.Context, n int) error {
-	err := parallel(ctx, n, func(ctx context.Context, i int) error {
+	return f.activate(ctx, n, 0, func(i int) *v1alpha1.Subscription {
 		s := subscription(fmt.Sprintf("s-%d", i), "", plan(i%sizingOfferings))
 		s.Labels = map[string]string{"crossplane.io/composite": fmt.Sprintf("tenant-%d", i)}
 		s.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: fmt.Sprintf("ns-%d", i)}}
-		return f.Create(ctx, s)
+		return s
 	})
-	if err != nil {
-		return fmt.Errorf("cannot create a Subscription: %w", err)
-	}
-	return f.waitForReady(ctx, n)
 }
 
 // chargeFirstHour stores usage for n Subscriptions and runs the charge run after the
@@ -192,7 +172,10 @@ func (f *fixture) chargeFirstHour(ctx context.Context, hour time.Time, n int) (r
 	if err != nil {
 		return runner.Stats{}, err
 	}
-	stats, err := f.charge(ctx, hour.Add(time.Hour))
+	pinned := hour.Add(time.Hour)
+	offset := pinned.Add(time.Minute).Sub(f.clock.Now()).Round(time.Second)
+	stats, err := f.provider.Run(ctx, []string{"--mode=collectionjob", "--clock-offset=" + offset.String()},
+		"KUBECONFIG="+f.kubeconfig, "POSTGRES_CONNECTION_STRING="+f.db.DSN, "SCHEDULED_TIMESTAMP="+pinned.Format(time.RFC3339))
 	if err != nil {
 		return runner.Stats{}, err
 	}

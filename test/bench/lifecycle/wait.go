@@ -63,6 +63,14 @@ func (f *fixture) waitForDeactivated(ctx context.Context, n int) error {
 	return f.waitForCount(ctx, "deactivated", n, func(s states) int { return s.deactivated })
 }
 
+// waitForMirror waits until the database has n active Subscriptions.
+func (f *fixture) waitForMirror(ctx context.Context, n int) error {
+	return f.wait(ctx, "the activations to be mirrored", func(ctx context.Context) (bool, error) {
+		mirrored, err := f.queryCount(ctx, "SELECT count(DISTINCT uid) FROM subscriptions WHERE activated_at IS NOT NULL")
+		return mirrored == n, cmp.Or(f.controller.Err(), err)
+	})
+}
+
 // waitForCount waits until at least want Subscriptions are in a state. It reads
 // the controller's metrics, because listing thousands of objects would distort the
 // measurement. A scrape is not free either, so it is frequent only near the end.

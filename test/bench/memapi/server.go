@@ -79,25 +79,19 @@ func (s *Server) Add(plural string, value any) error {
 	return err
 }
 
+// Restore stores an object with its own uid and timestamps. It does not copy o, so objects
+// can share everything but the map of their metadata. The caller must not change it.
+func (s *Server) Restore(plural string, o map[string]any) {
+	s.store.mu.Lock()
+	defer s.store.mu.Unlock()
+	s.store.commit(plural, "ADDED", o)
+}
+
 // Writes returns the number of updates, patches and deletions of a resource.
 func (s *Server) Writes(plural string) int {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
 	return s.store.collection(plural).writes
-}
-
-// Count returns the number of matching objects of a resource. It reads all of them.
-func (s *Server) Count(plural string, matches func(o map[string]any) bool) int {
-	all, _ := s.store.list(plural, func(o object) bool { return matches(o) })
-	return len(all)
-}
-
-// CountWithStatus returns the number of objects of a resource that have a status field
-// set. It takes constant time, so that polling does not slow down large benchmarks.
-func (s *Server) CountWithStatus(plural, field string) int {
-	s.store.mu.Lock()
-	defer s.store.mu.Unlock()
-	return s.store.collection(plural).withStatus[field]
 }
 
 func (s *Server) discover(mux *http.ServeMux) {

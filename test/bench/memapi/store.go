@@ -55,16 +55,6 @@ type collection struct {
 	events  []event
 	notify  chan struct{} // Closed and replaced on every event.
 	writes  int
-
-	withStatus map[string]int // Number of objects by status field.
-}
-
-// countStatus adds delta to the count of each status field of o, which may be nil.
-func (c *collection) countStatus(o object, delta int) {
-	status, _ := o["status"].(map[string]any)
-	for field := range status {
-		c.withStatus[field] += delta
-	}
 }
 
 // A store holds all collections.
@@ -78,7 +68,7 @@ type store struct {
 func (s *store) collection(resource string) *collection {
 	c := s.collections[resource]
 	if c == nil {
-		c = &collection{objects: map[string]object{}, notify: make(chan struct{}), withStatus: map[string]int{}}
+		c = &collection{objects: map[string]object{}, notify: make(chan struct{})}
 		s.collections[resource] = c
 	}
 	return c
@@ -92,14 +82,12 @@ func (s *store) commit(resource, kind string, o object) object {
 	m["resourceVersion"] = strconv.Itoa(s.version)
 	c := s.collection(resource)
 	finalizers, _ := m["finalizers"].([]any)
-	c.countStatus(c.objects[o.key()], -1)
 	switch {
 	case m["deletionTimestamp"] != nil && len(finalizers) == 0:
 		delete(c.objects, o.key())
 		kind = "DELETED"
 	default:
 		c.objects[o.key()] = o
-		c.countStatus(o, 1)
 	}
 	c.events = append(c.events, event{Type: kind, Object: o, version: s.version})
 	close(c.notify)

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/core/catalog/resolve"
 	"github.com/provider-finops/provider-finops/internal/testkit/catalogtest"
 	"github.com/provider-finops/provider-finops/test/bench"
 )
@@ -36,7 +35,7 @@ func load(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	if err != nil {
 		return bench.Measurement{}, err
 	}
-	f := newFixture(env, 500, true)
+	f := newFixture(env)
 	solvable, cpu, err := libsolv.Solve(ctx, f.versions)
 	if err != nil {
 		return bench.Measurement{}, err
@@ -50,33 +49,4 @@ func load(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
 	})
 	m.Baseline = cpu.Seconds() * 1000
 	return m, err
-}
-
-// agreement counts the random catalogs on which both solvers agree whether a solution
-// exists.
-func agreement(ctx context.Context, env *bench.Env) (bench.Measurement, error) {
-	libsolv, err := installLibsolv(ctx, env)
-	if err != nil {
-		return bench.Measurement{}, err
-	}
-	m := bench.Measurement{Baseline: float64(env.Scaled(1000)), Unit: "catalogs"}
-	solvable, steps := 0, 0
-	for seed := range uint64(m.Baseline) {
-		f := &fixture{versions: catalogtest.Random(seed)}
-		want, _, err := libsolv.Solve(ctx, f.versions)
-		if err != nil {
-			return m, err
-		}
-		f.index()
-		f.resolve()
-		if got := f.result.Closure; got.OK() == want && got.Reason != resolve.BudgetExceeded {
-			m.Value++
-		}
-		if want {
-			solvable++
-		}
-		steps = max(steps, f.result.Steps)
-	}
-	m.Notes = []string{fmt.Sprintf("%d are solvable; the longest search took %d steps", solvable, steps)}
-	return m, nil
 }

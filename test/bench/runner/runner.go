@@ -30,41 +30,46 @@ type Runner struct {
 // New builds the provider from the working directory. name identifies the
 // temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
-	r, err := NewFrom(ctx, env, name, ".")
+	r, err := newRunner(ctx, env, name, "provider-finops", "./cmd/provider")
 	if err == nil && env.ProfileDir != "" {
 		r.profile = filepath.Join(env.ProfileDir, name)
 	}
 	return r, err
 }
 
-// NewFrom is like [New] for the source tree in another directory.
-func NewFrom(ctx context.Context, env *bench.Env, name, source string) (*Runner, error) {
-	return newRunner(ctx, env, name, source, "provider-finops", "./cmd/provider")
-}
-
 // NewPlugin is like [New] for the kubectl plugin.
 func NewPlugin(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
-	return newRunner(ctx, env, name, ".", "kubectl-finops", "./cmd/kubectl-finops")
+	return newRunner(ctx, env, name, "kubectl-finops", "./cmd/kubectl-finops")
 }
 
-// NewProgram is like [New] for another main package, such as a baseline.
-func NewProgram(ctx context.Context, env *bench.Env, name, pkg string) (*Runner, error) {
-	return newRunner(ctx, env, name, ".", name, pkg)
-}
-
-func newRunner(ctx context.Context, env *bench.Env, name, source, binary, pkg string) (*Runner, error) {
+func newRunner(ctx context.Context, env *bench.Env, name, program, pkg string) (*Runner, error) {
+	binary, err := build(ctx, env, program, pkg)
+	if err != nil {
+		return nil, err
+	}
 	dir, err := os.MkdirTemp("", "bench-"+name+"-")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary directory: %w", err)
 	}
-	r := &Runner{Env: env, Dir: dir, binary: filepath.Join(dir, binary)}
-	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-ldflags=-s -w", "-o", r.binary, pkg)
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // As in the released image.
-	if out, err := build.CombinedOutput(); err != nil {
-		r.Close()
-		return nil, fmt.Errorf("cannot build %s: %w\n%s", pkg, err, out)
+	return &Runner{Env: env, Dir: dir, binary: binary}, nil
+}
+
+// build returns the path of a program, which it builds once per run.
+func build(ctx context.Context, env *bench.Env, program, pkg string) (string, error) {
+	dir, err := env.TempDir()
+	if err != nil {
+		return "", err
 	}
-	return r, nil
+	binary := filepath.Join(dir, program)
+	if _, err := os.Stat(binary); err == nil {
+		return binary, nil
+	}
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", binary, pkg)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // As in the released image.
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("cannot build %s: %w\n%s", pkg, err, out)
+	}
+	return binary, nil
 }
 
 // Close removes the temporary directory.

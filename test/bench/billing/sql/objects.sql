@@ -3,7 +3,7 @@ INSERT INTO pricebooks (cluster_id, namespace, name, uid, generation, currency, 
 VALUES ('bench', 'finops', 'tariff', md5('tariff')::uuid, 1, 'EUR', 'seeded', 31000, 4200);
 
 INSERT INTO offerings (cluster_id, namespace, name, uid, generation, valid_from, content_hash, spec)
-VALUES ('bench', 'catalogue', 'platform', md5('platform')::uuid, 1, '2026-01-01Z', 'seeded',
+VALUES ('bench', 'catalogue', 'platform', md5('platform')::uuid, 1, '2025-02-01Z', 'seeded',
         '{"pricing": {"resourcePricing": [{"name": "cpuHour"}, {"name": "ramGbHour"}],
                       "subscriptionFee": {"period": "1", "priceMicros": 400000, "tickAlignment": "HourBoundary"}}}');
 
@@ -11,7 +11,7 @@ VALUES ('bench', 'catalogue', 'platform', md5('platform')::uuid, 1, '2026-01-01Z
 INSERT INTO subscriptions (cluster_id, namespace, name, uid, generation, valid_from, activated_at, content_hash,
        offering_namespace, offering_name, offering_uid, parent_namespace, parent_name, parent_uid, compatibility_root,
        spec, namespace_labels, labels)
-SELECT 'bench', namespace, name, md5(name)::uuid, 1, '2026-01-01Z', '2026-01-01Z', 'seeded',
+SELECT 'bench', namespace, name, md5(name)::uuid, 1, '2025-02-01Z', '2025-02-01Z', 'seeded',
        'catalogue', 'platform', md5('platform')::uuid,
        CASE WHEN name <> root THEN namespace END, nullif(root, name), md5(nullif(root, name))::uuid, md5(root)::uuid::text,
        jsonb_build_object('offeringRef', '{"namespace": "catalogue", "name": "platform"}'::jsonb,

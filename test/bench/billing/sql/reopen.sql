@@ -1,4 +1,4 @@
--- Removes what a close has written, so that the same charges can be closed again.
+-- Removes what a close has written, so that the month can be charged again.
 DO $$
 DECLARE
     target  REGCLASS;
@@ -7,5 +7,5 @@ BEGIN
     FOREACH target IN ARRAY targets LOOP
         EXECUTE format('ALTER TABLE %s DISABLE TRIGGER billing_is_not_truncated', target);
     END LOOP;
-    EXECUTE 'TRUNCATE ' || array_to_string(targets, ', ');
+    EXECUTE 'TRUNCATE ' || array_to_string(targets, ', ') || ' CASCADE';
 END $$;

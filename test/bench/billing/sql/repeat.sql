@@ -1,7 +1,7 @@
 -- Fills January's partition of a table by running an INSERT for each day, with $1 as the time since the first day.
 --
--- No benchmark writes these tables, so loading skips what only affects writes: the WAL, checks and foreign keys. The
--- indexes are rebuilt from their definitions.
+-- Loading skips what only affects writes: the WAL, checks and foreign keys.
+-- The indexes are rebuilt from their definitions.
 CREATE PROCEDURE repeat_daily(target REGCLASS, insert_day TEXT)
 SET maintenance_work_mem = '256MB'
 SET synchronize_seqscans = off -- Keeps the order of the rows.

@@ -1,0 +1,93 @@
+package billing
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+
+	"github.com/provider-finops/provider-finops/test/bench"
+)
+
+const browserDir = "test/ui/_browser"
+
+// pageDuration returns the faster of two loads of the month's overview.
+func pageDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
+	baseline, err := f.sumsBaseline(ctx)
+	if err != nil {
+		return bench.Measurement{}, err
+	}
+	if _, err := inBrowserDir(ctx, "npm", "ls").Output(); err != nil {
+		if out, err := inBrowserDir(ctx, "npm", "ci").CombinedOutput(); err != nil {
+			return bench.Measurement{}, fmt.Errorf("cannot install the browser driver: %w\n%s", err, out)
+		}
+	}
+	first, err := f.loadPage(ctx)
+	if err != nil {
+		return bench.Measurement{}, err
+	}
+	second, err := f.loadPage(ctx)
+	return bench.Measurement{Value: min(first, second), Baseline: baseline.Seconds(), Unit: "s"}, err
+}
+
+func inBrowserDir(ctx context.Context, name string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Dir = browserDir
+	return cmd
+}
+
+// loadPage returns the seconds until the overview is drawn. The plugin and the browser
+// are new, so that nothing is cached.
+func (f *fixture) loadPage(ctx context.Context) (float64, error) {
+	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), "chromium"))
+	if err != nil {
+		return 0, fmt.Errorf("install Chromium, or set CHROMIUM to its path: %w", err)
+	}
+	url, stop, err := f.serveUI(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer stop()
+	node := inBrowserDir(ctx, "node", "bench.js", url+"#period="+month)
+	node.Env, node.Stderr = append(os.Environ(), "CHROMIUM="+chromium), f.Env.Progress
+	out, err := node.Output()
+	if err != nil {
+		return 0, fmt.Errorf("cannot draw the page: %w", err)
+	}
+	var page struct {
+		Seconds float64 `json:"seconds"`
+		Total   string  `json:"total"`
+	}
+	if err := json.Unmarshal(out, &page); err != nil {
+		return 0, err
+	}
+	if want := fmt.Sprintf("%d.%06d EUR", f.total/1e6, f.total%1e6); page.Total != want {
+		return 0, fmt.Errorf("the page shows a total of %s, but SQL gives %s", page.Total, want)
+	}
+	return page.Seconds, nil
+}
+
+// serveUI runs "kubectl finops ui" until stop is called.
+func (f *fixture) serveUI(ctx context.Context) (url string, stop func(), err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	reader, writer := io.Pipe()
+	exited := make(chan error, 1)
+	go func() {
+		_, err := f.run(ctx, writer, "ui")
+		exited <- errors.Join(err, writer.Close())
+	}()
+	lines := bufio.NewScanner(reader)
+	if !lines.Scan() {
+		cancel()
+		return "", nil, errors.Join(errors.New("the plugin printed no URL"), <-exited)
+	}
+	return lines.Text(), func() {
+		cancel()
+		<-exited // The error reports the signal.
+	}, nil
+}
