@@ -81,6 +81,7 @@ func (s *Snapshot) sumAccounts(
 	if err != nil {
 		return nil, err
 	}
+	r.onlyTotals = true
 	expected := map[string]bill.Sums{}
 	expect := func(e bill.Entry) error {
 		own := expected[e.Version.AccountUID]
@@ -103,6 +104,7 @@ func (s *Snapshot) sumAccounts(
 	}
 	// One Subscription whose fee is invalid must not keep all accounts from being summed.
 	failed := slices.DeleteFunc(chargeables, func(c chargeable) bool { return c.project(month, false, r.projecting(ctx, expect)) == nil })
+	failed = append([]chargeable(nil), failed...) // Frees the others.
 	err = r.forecastContracts(ctx, expect)
 	for uid, a := range all {
 		a.Forecast = bill.Sums{}

@@ -94,10 +94,10 @@ func (c *Contracts) readParties(ctx context.Context) error {
 		}
 		p := c.parties[r.UID]
 		if p == nil {
-			p = &party{namespace: r.Namespace + "/" + r.NamespaceUID}
+			p = &party{namespace: intern(r.Namespace + "/" + r.NamespaceUID)}
 			c.parties[r.UID] = p
 		}
-		p.offering, p.offeringUID, p.deactivatedAt = r.Offering, cmp.Or(r.OfferingUID, p.offeringUID), r.DeactivatedAt
+		p.offering, p.offeringUID, p.deactivatedAt = intern(r.Offering), intern(cmp.Or(r.OfferingUID, p.offeringUID)), r.DeactivatedAt
 		// A collector cannot read namespaces, and a deleted namespace has no labels.
 		if len(labels) > 0 {
 			p.labels, c.latestLabels[p.namespace] = append(p.labels, labelsFrom{r.ValidFrom, labels}), labels

@@ -169,6 +169,7 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 		return err
 	}
 	assumed := cmp.Or(c.closes.covering(q.Period).AssumedCurrency, q.AssumedCurrency)
+	month.Base = slices.Grow(month.Base, len(q.Charges))
 	for i := range q.Charges {
 		if q.Charges[i].Final || !q.AsCharged {
 			month.Base = append(month.Base, q.Charges[i].Line(assumed))
@@ -344,6 +345,33 @@ func (c *Contracts) Members(ctx context.Context, accountUID string, months ...bi
 		}
 	}
 	return slices.AppendSeq([]string{}, maps.Keys(members)), nil
+}
+
+// bound returns the Subscriptions whose charges a contract can change in a month: the members of
+// accounts with a discount, minimum or credit. It returns nil, which selects all, if there are
+// monthly terms or if that is most of them.
+func (c *Contracts) bound(ctx context.Context, month bill.Period) ([]string, error) {
+	if len(c.distinct) > 0 {
+		return nil, nil
+	}
+	m, err := c.membership(ctx, month)
+	if err != nil {
+		return nil, err
+	}
+	hasTerms, uids := map[string]bool{}, []string{}
+	for i := range m.Accounts {
+		a := &m.Accounts[i]
+		hasTerms[a.UID] = len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0
+	}
+	for uid := range c.parties {
+		if hasTerms[c.accountOf(m, uid)] {
+			uids = append(uids, uid)
+		}
+	}
+	if len(uids) > len(c.parties)/2 {
+		return nil, nil
+	}
+	return uids, nil
 }
 
 // Neighbors returns the Subscriptions in the namespaces of those in uids, with which they may

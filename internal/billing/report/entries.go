@@ -90,6 +90,7 @@ type entryReader struct {
 	accountUID   string // The selected account.
 	inAccount    map[accountVersion]*bill.Version
 	estimate     estimate
+	onlyTotals   bool // Only the sums of the cluster's month are needed; see [Contracts.bound].
 
 	fees map[string]*subscriptionFee // See readFees.
 

@@ -29,6 +29,7 @@ type estimate struct {
 
 	charges   []ChargeSum       // Of the last month.
 	projected []settlement.Line // What a forecast expects of it beyond the final charges.
+	bound     map[string]bool   // If not nil, charges and projected have only these uids.
 }
 
 // estimatedPeriod returns the part of the bill in which months start.
@@ -62,6 +63,7 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) err
 	if r.estimate.result, err = settlement.Settle(nil, r.estimate.months...); err != nil {
 		return err
 	}
+	r.estimate.result.Contracts = nil // They hold a copy of every charge.
 	r.shares = map[string]map[forecast.Source]bill.Micros{}
 	return r.visitLines(r.estimate.result.Lines, func(e bill.Entry) error {
 		if e.Kind == "" && e.Concerns == bill.MonthOf(e.Time).String() {
@@ -127,7 +129,15 @@ func (t *Settler) withChanged(ctx context.Context, month bill.Period) (months []
 
 func (r *entryReader) attachContracts(ctx context.Context, months []settlement.Month, month bill.Period) ([]settlement.Month, error) {
 	uids := r.contracts.Neighbors(r.uids)
-	charges, err := r.contracts.Charges(r.snapshot).Month(ctx, month, uids)
+	charged := uids
+	if r.onlyTotals && month.From.Equal(r.query.Period.From) {
+		var err error
+		if charged, err = r.contracts.bound(ctx, month); err != nil {
+			return nil, err
+		}
+		r.estimate.bound = setOf(charged)
+	}
+	charges, err := r.contracts.Charges(r.snapshot).Month(ctx, month, charged)
 	if err != nil {
 		return nil, err
 	}
@@ -188,14 +198,17 @@ func (r *entryReader) projecting(ctx context.Context, expect func(bill.Entry) er
 	if r.contracts == nil {
 		return expect
 	}
+	period := r.query.Period.String()
 	return func(e bill.Entry) error {
 		kind := statement.Charge
 		if e.Estimated {
 			kind = statement.Idle
 		}
-		r.estimate.projected = append(r.estimate.projected, settlement.Line{
-			Kind: kind, UID: e.Version.UID, Period: r.query.Period.String(), Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
-		})
+		if r.estimate.bound == nil || r.estimate.bound[e.Version.UID] {
+			r.estimate.projected = append(r.estimate.projected, settlement.Line{
+				Kind: kind, UID: e.Version.UID, Period: period, Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
+			})
+		}
 		if selected, err := r.address(ctx, &e); !selected {
 			return err
 		}
@@ -203,7 +216,8 @@ func (r *entryReader) projecting(ctx context.Context, expect func(bill.Entry) er
 	}
 }
 
-// forecastContracts visits what contracts add if the month ends as projected.
+// forecastContracts visits what contracts add if the month ends as projected. It frees its
+// inputs, so call it only once.
 func (r *entryReader) forecastContracts(ctx context.Context, expect func(bill.Entry) error) error {
 	if r.contracts == nil || len(r.estimate.months) == 0 {
 		return nil
@@ -217,6 +231,7 @@ func (r *entryReader) forecastContracts(ctx context.Context, expect func(bill.En
 		}
 		months[i].Contract = r.contracts.Propose(m.Contract, nil, more)
 	}
+	r.estimate.charges, r.estimate.projected = nil, nil
 	settled, err := settlement.Settle(nil, months...)
 	if err != nil {
 		return err
@@ -237,12 +252,16 @@ func (r *entryReader) projectedLines() []settlement.Line {
 		meter    meter.Name
 		currency string
 	}
-	var lines []settlement.Line
-	sums, selected, newest := map[source]settlement.Line{}, setOf(r.uids), map[string]int64{}
+	type total struct {
+		Amount   money.Micros
+		Quantity decimal.Decimal
+	}
+	lines := make([]settlement.Line, 0, len(r.estimate.projected))
+	sums, selected, newest := map[source]total{}, setOf(r.uids), map[string]int64{}
 	for i := range r.estimate.charges {
 		l := r.estimate.charges[i].Line("")
 		key := source{l.UID, l.Meter, l.Currency}
-		sums[key] = settlement.Line{Amount: sums[key].Amount + l.Amount, Quantity: sums[key].Quantity.Add(l.Quantity)}
+		sums[key] = total{Amount: sums[key].Amount + l.Amount, Quantity: sums[key].Quantity.Add(l.Quantity)}
 		if !r.estimate.charges[i].Final && (selected == nil || selected[l.UID]) {
 			l.Amount, l.Quantity = -l.Amount, decimal.Decimal{}.Sub(l.Quantity)
 			lines = append(lines, l)

@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"fmt"
+	"unique"
 
 	"github.com/jackc/pgx/v5"
 
@@ -70,6 +71,9 @@ func uidsOf(subscriptions []bill.Subscription) []string {
 	return uids
 }
 
+// intern returns a copy of s that equal strings share.
+func intern(s string) string { return unique.Make(s).Value() }
+
 // Versions returns the Subscription versions in scope by id, with the labels that
 // keys refer to.
 func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bill.Version, error) {
@@ -83,7 +87,7 @@ func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bi
 		"labels": bill.LabelNames(keys, bill.ByLabel), "namespace_labels": bill.LabelNames(keys, bill.ByNamespaceLabel),
 	})
 	return versions, postgres.Each(ctx, s.Tx, q, func(r *row) error {
-		r.Cluster = s.ClusterID
+		r.Cluster, r.Namespace, r.Offering = s.ClusterID, intern(r.Namespace), intern(r.Offering)
 		versions[r.ID] = new(r.Version)
 		return nil
 	})
