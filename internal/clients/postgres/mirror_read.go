@@ -64,7 +64,19 @@ type LatestSubscription struct {
 // ancestors, ordered by UID. Other deleted Subscriptions are omitted because their
 // number is unbounded.
 func LatestSubscriptions(ctx context.Context, db DB, clusterID string) ([]LatestSubscription, error) {
-	return All[LatestSubscription](ctx, db, NewQuery("read the mirrored subscriptions", sqlFile("latest_subscriptions"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
+	return All[LatestSubscription](ctx, db, latestSubscriptions(clusterID))
+}
+
+// EachLatestSubscription visits the rows of [LatestSubscriptions] without collecting them.
+func EachLatestSubscription(ctx context.Context, db DB, clusterID string, visit func(LatestSubscription)) error {
+	return Each(ctx, db, latestSubscriptions(clusterID), func(s *LatestSubscription) error {
+		visit(*s)
+		return nil
+	})
+}
+
+func latestSubscriptions(clusterID string) Query {
+	return NewQuery("read the mirrored subscriptions", sqlFile("latest_subscriptions"), pgx.StrictNamedArgs{"cluster_id": clusterID})
 }
 
 // A RecordedOffering is a mirrored version of an Offering, including its terms.

@@ -2,6 +2,7 @@ package index
 
 import (
 	"context"
+	"strings"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -24,6 +25,15 @@ const (
 // Most keys match a single Subscription, so with 10,000 Subscriptions the
 // namespaced copies take a fifth of the heap.
 func Cluster(c cache.Cache) client.FieldIndexer { return clusterIndexer{c} }
+
+// Sparse reports whether most keys of an informer's index match only a few Subscriptions.
+func Sparse(name string) bool {
+	switch strings.TrimPrefix(name, indexPrefix) {
+	case SubscriptionsByRoot, SubscriptionsByBinding, ActiveSubscriptionsByBinding, SubscriptionsByParent, SubscriptionsBySourceNamespace:
+		return true
+	}
+	return false
+}
 
 type clusterIndexer struct{ cache.Cache }
 

@@ -14,6 +14,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -312,7 +313,7 @@ func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
 	invalidations := m.invalidations
 	m.loading = make(chan struct{})
 	m.mu.Unlock()
-	offerings, subscriptions, err := m.latest(ctx, pool)
+	all, err := m.latest(ctx, pool)
 	m.mu.Lock()
 	close(m.loading)
 	m.loading = nil
@@ -320,34 +321,43 @@ func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
 		return m.fail(ctx, err)
 	}
 
-	m.offerings = make(map[string]Recorded, len(offerings))
-	for _, o := range offerings {
-		m.offerings[o.UID] = Recorded{ID: o.ID, Hash: o.ContentHash}
-	}
-	m.subscriptions = newRecords(len(subscriptions))
-	m.objects, m.tombstones = map[string]string{}, nil
-	for _, s := range subscriptions {
-		if s.DeletedAt != nil {
-			m.tombstones = append(m.tombstones, s)
-			continue
-		}
-		m.cacheRecord(s)
-	}
+	m.offerings, m.subscriptions, m.tombstones, m.objects = all.offerings, all.subscriptions, all.tombstones, map[string]string{}
+	maps.Copy(m.restores, all.restores)
 	if m.invalidations == invalidations { // Otherwise a statement failed during the load, and the result may be stale.
 		m.loaded, m.failed = true, nil
 	}
 	return nil
 }
 
-func (m *Mirror) latest(ctx context.Context, pool *pgxpool.Pool) ([]postgres.LatestOffering, []postgres.LatestSubscription, error) {
+// contents is the result of a load.
+type contents struct {
+	offerings     map[string]Recorded
+	subscriptions records
+	restores      map[string]Restore
+	tombstones    []postgres.LatestSubscription
+}
+
+// latest converts each Subscription as it arrives, because the rows are larger than the cache.
+func (m *Mirror) latest(ctx context.Context, pool *pgxpool.Pool) (contents, error) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 	offerings, err := postgres.LatestOfferings(ctx, pool, m.clusterID)
 	if err != nil {
-		return nil, nil, err
+		return contents{}, err
 	}
-	subscriptions, err := postgres.LatestSubscriptions(ctx, pool, m.clusterID)
-	return offerings, subscriptions, err
+	all := contents{offerings: make(map[string]Recorded, len(offerings)), subscriptions: newRecords(), restores: map[string]Restore{}}
+	for _, o := range offerings {
+		all.offerings[o.UID] = Recorded{ID: o.ID, Hash: o.ContentHash}
+	}
+	err = postgres.EachLatestSubscription(ctx, pool, m.clusterID, func(s postgres.LatestSubscription) {
+		if s.DeletedAt != nil {
+			all.tombstones = append(all.tombstones, s)
+			return
+		}
+		all.subscriptions.put(s.UID, loadedRecord(s))
+		cacheLink(all.restores, s)
+	})
+	return all, err
 }
 
 // fail wraps err and starts the backoff, unless the caller canceled its context.

@@ -2,6 +2,8 @@ package mirror
 
 import (
 	"hash/maphash"
+	"slices"
+	"unique"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -31,12 +33,18 @@ type provision struct {
 	offering ref.Key
 }
 
-func newRecords(size int) records {
-	return records{byUID: make(map[string]record, size), byName: uidIndex[ref.Key]{}, providers: uidIndex[provision]{}}
+func newRecords() records {
+	return records{byUID: map[string]record{}, byName: uidIndex[ref.Key]{}, providers: uidIndex[provision]{}}
 }
 
 func (r records) put(uid string, next record) {
 	r.remove(uid)
+	for _, repeated := range []*string{&next.OfferingUID, &next.Set, &next.key.Namespace, &next.offering.Namespace, &next.offering.Name, &next.parent.Namespace} {
+		*repeated = unique.Make(*repeated).Value()
+	}
+	if next.Root == uid {
+		next.Root = uid // Frees the copy.
+	}
 	r.byUID[uid] = next
 	if next.Open() {
 		r.byName.add(next.key, uid)
@@ -102,18 +110,20 @@ func digestLabels(labels map[string]string) uint64 {
 	return digest
 }
 
-// A uidIndex holds a set of uids per key.
-type uidIndex[K comparable] map[K]map[string]struct{}
+// A uidIndex holds sorted uids per key. Most keys have one, for which a set would take
+// 256 bytes.
+type uidIndex[K comparable] map[K][]string
 
 func (x uidIndex[K]) add(key K, uid string) {
-	if x[key] == nil {
-		x[key] = map[string]struct{}{}
+	if at, found := slices.BinarySearch(x[key], uid); !found {
+		x[key] = slices.Insert(x[key], at, uid)
 	}
-	x[key][uid] = struct{}{}
 }
 
 func (x uidIndex[K]) remove(key K, uid string) {
-	delete(x[key], uid)
+	if at, found := slices.BinarySearch(x[key], uid); found {
+		x[key] = slices.Delete(x[key], at, at+1)
+	}
 	if len(x[key]) == 0 {
 		delete(x, key)
 	}

@@ -139,8 +139,12 @@ func (m *Mirror) cacheAdoption(c *postgres.RestoreCandidate, result postgres.Ado
 // cacheRecord caches a record and its link. The caller holds the lock.
 func (m *Mirror) cacheRecord(s postgres.LatestSubscription) {
 	m.subscriptions.put(s.UID, loadedRecord(s))
+	cacheLink(m.restores, s)
+}
+
+func cacheLink(restores map[string]Restore, s postgres.LatestSubscription) {
 	if s.RestoredAt != nil {
-		m.restores[s.RestoredUID] = Restore{OriginalUID: s.UID, At: *s.RestoredAt, Completed: s.RestoreCompleted, lacksEvidence: s.RestoreLacksEvidence}
+		restores[s.RestoredUID] = Restore{OriginalUID: s.UID, At: *s.RestoredAt, Completed: s.RestoreCompleted, lacksEvidence: s.RestoreLacksEvidence}
 	}
 }
 
@@ -202,7 +206,7 @@ func (m *Mirror) Providers(uid string, offering ref.Key) []family.Member {
 	}
 	uids := m.subscriptions.providers[provision{root, offering}]
 	members := make([]family.Member, 0, len(uids))
-	for provider := range uids {
+	for _, provider := range uids {
 		members = append(members, m.subscriptions.byUID[provider].member(provider))
 	}
 	return members
