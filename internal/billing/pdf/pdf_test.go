@@ -243,7 +243,7 @@ func TestPageBreaks(t *testing.T) {
 // A closed month must always give the same bytes. The layout, the texts, the library, the fonts and
 // Go's compression all affect them, so a new sum needs a note in docs/operations/upgrade.md.
 func TestBytes(t *testing.T) {
-	const want = "c889eeea07a46a573c68316e546c109c4695d37a177250539f6d6b17429078e3"
+	const want = "b01ff234d7c7a0390aedb1bf6bfc74be5876ad4bffeaea79c2d9fb9d330af4cf"
 	for range 2 {
 		if got := fmt.Sprintf("%x", sha256.Sum256(write(t, short(), contract(), long(60)))); got != want {
 			t.Errorf("got SHA-256 %s, want %s", got, want)

@@ -98,10 +98,10 @@ func TestStatementDetails(t *testing.T) {
 CPU, 10 Jan 2027: 30 core-hours × 10.00 = 300.00
 Credit, Jan 2027: -5.00
 Outage (reference inc-1)
-Monthly terms: CPU, Jan 2027: -100.00
+Allowances and volume pricing: CPU, Jan 2027: -100.00
 `+pool+`
 CPU, 10 Jan 2027: 15 core-hours × 10.00 = 150.00
-Monthly terms: CPU, Jan 2027: -50.00
+Allowances and volume pricing: CPU, Jan 2027: -50.00
 `+pool+`
 Discount: contract, Jan 2027: -30.00
 10% of 300.00 for CPU.

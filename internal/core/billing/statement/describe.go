@@ -13,7 +13,7 @@ import (
 )
 
 var stepTitles = map[Kind]string{
-	Charge: "Fees and usage", Correction: "Corrections", Rerate: "Price corrections", Terms: "Monthly terms", Idle: "Shares of idle capacity",
+	Charge: "Fees and usage", Correction: "Corrections", Rerate: "Price corrections", Terms: "Allowances and volume pricing", Idle: "Shares of idle capacity",
 	Discount: "Discounts", Shortfall: "Shortfall to the monthly minimum", Prepaid: "Paid from prepaid credit", Credit: "Credits",
 }
 
@@ -120,7 +120,7 @@ func (s *Statement) description(l *Line) string {
 	case Idle:
 		return "Share of idle capacity: " + s.title(l.Source())
 	case Terms:
-		return "Monthly terms: " + s.title(l.Source())
+		return stepTitles[Terms] + ": " + s.title(l.Source())
 	case Discount:
 		return "Discount: " + l.TermID
 	case Shortfall:
@@ -172,7 +172,7 @@ func (s *Statement) notes(l *Line) (notes []string) {
 	case l.Minimum != 0 && l.Base >= l.Minimum:
 		notes = append(notes, fmt.Sprintf("The minimum of %s for %s is now reached.", s.Money(l.Minimum), month))
 	case l.Minimum != 0:
-		notes = append(notes, fmt.Sprintf("Minimum of %s, less %s charged for %s after discounts.", s.Money(l.Minimum), s.Money(l.Base), month))
+		notes = append(notes, fmt.Sprintf("Minimum of %s, less %s charged for %s after discounts.", s.Money(l.Minimum), s.quote(l.Base, l.Period, before(Shortfall)), month))
 	}
 	if l.Proration != "" && len(l.Prices) > 0 {
 		notes = append(notes, prorationNote(l))
@@ -214,7 +214,7 @@ func (s *Statement) differenceNotes(l *Line) []string {
 		parts = append(parts, "the "+s.Money(l.Earlier)+" billed before")
 	}
 	if l.OtherLines != 0 {
-		parts = append(parts, "the "+s.Money(l.OtherLines)+" elsewhere on this statement")
+		parts = append(parts, "the "+s.quote(l.OtherLines, l.Period, siblings(l))+" elsewhere on this statement")
 	}
 	if len(parts) == 0 {
 		return nil
@@ -232,7 +232,7 @@ func prorationNote(l *Line) string {
 }
 
 func (s *Statement) discountNote(l *Line) string {
-	note := fmt.Sprintf("%s%% of %s", l.Percent, s.Money(l.Base))
+	note := fmt.Sprintf("%s%% of %s", l.Percent, s.quote(l.Base, l.Period, s.discounted(l)))
 	if len(l.Meters) == 0 {
 		return note + "."
 	}
@@ -267,7 +267,8 @@ func (s *Statement) termsNotes(l *Line) []string {
 		}
 		notes = append(notes, fmt.Sprintf("%s: %s at %s%% of the price.", name, number(tier.Quantity), tier.Percent))
 	}
-	result := fmt.Sprintf("That equals %s at the full price: %s instead of %s.", number(t.Payable), s.Money(t.Due), s.Money(t.Charged))
+	result := fmt.Sprintf("That equals %s at the full price: %s instead of %s.", number(t.Payable),
+		s.quote(t.Due, l.Period, pooled(l, Idle)), s.quote(t.Charged, l.Period, pooled(l, Terms)))
 	if t.Pooled > 0 {
 		result += " This line is this subscription's part of the difference."
 	}
