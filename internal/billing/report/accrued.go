@@ -7,6 +7,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/accrual"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -60,6 +62,7 @@ func cannotAccrue(fee *accrual.Fee, err error) error {
 
 // accrueContracts makes the estimate of an accrued view settle the fees as far as they have
 // accrued. Otherwise a shortfall would cover them a second time, and no discount or credit would.
+// A minimum counts for the hours that have begun.
 func (r *entryReader) accrueContracts(ctx context.Context) error {
 	if !r.query.Accrued || r.contracts == nil || !r.withAccounts {
 		return nil
@@ -79,8 +82,28 @@ func (r *entryReader) accrueContracts(ctx context.Context) error {
 			return err
 		}
 		m.Contract = r.contracts.Propose(m.Contract, nil, lines)
+		if m.Contract.Accounts, err = accruedMinimums(view, m.Contract.Accounts, m.Period); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+func accruedMinimums(view accrual.View, accounts []contract.Account, month bill.Period) ([]contract.Account, error) {
+	accounts = slices.Clone(accounts)
+	for i := range accounts {
+		a := &accounts[i]
+		if a.Minimum == nil {
+			continue
+		}
+		whole, err := a.Minimum.Micros()
+		if err != nil {
+			return nil, fmt.Errorf("cannot accrue the minimum of BillingAccount %s: %w", a.Name, err)
+		}
+		a.Minimum = new(*a.Minimum)
+		a.Minimum.Amount = decimal.FromMicros(int64(view.Begun(bill.Micros(whole), month)))
+	}
+	return accounts, nil
 }
 
 func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bill.Period) (lines []settlement.Line, err error) {

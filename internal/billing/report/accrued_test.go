@@ -59,8 +59,9 @@ func TestContractsApplyToAccruedFees(t *testing.T) {
 	db.Watermark(cancelled, billingtest.At("2027-01-05"))
 
 	q := report.Query{Period: january, By: []bill.Key{bill.ByAccount}, Now: billingtest.At("2027-01-16T11").Add(time.Minute)}
-	wantAccrued(t, db, q, map[string]bill.Micros{"minimum EUR": 1000e6, "discount EUR": 405e6, "all EUR": 400e6})
-	wantAccrued(t, db, report.Query{Period: january, Account: "minimum", Now: q.Now}, map[string]bill.Micros{"minimum EUR": 1000e6})
+	// So has half of the minimum, which the credit covers.
+	wantAccrued(t, db, q, map[string]bill.Micros{"minimum EUR": 500e6, "discount EUR": 405e6})
+	wantAccrued(t, db, report.Query{Period: january, Account: "minimum", Now: q.Now}, map[string]bill.Micros{"minimum EUR": 500e6})
 	// 31 hours are a twelfth of those that have begun.
 	part := report.Query{Period: bill.Period{From: january.From, To: january.From.Add(31 * time.Hour)}, Account: "discount", Now: q.Now}
 	wantAccrued(t, db, part, map[string]bill.Micros{"discount EUR": 33_750_000})

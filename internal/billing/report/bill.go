@@ -37,6 +37,8 @@ type Summary struct {
 
 	// ContractsPending is the same for monthly terms, discounts, shortfalls and prepaid credits.
 	ContractsPending bool `json:"contractsPending,omitempty"`
+
+	Customers []Customer `json:"customers,omitempty"` // Set if the bill is by account.
 }
 
 // Add adds an entry to the totals, or returns money.ErrOverflow.
@@ -173,7 +175,11 @@ func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error
 		return GroupedBill{}, err
 	}
 	groups := bill.NewGrouping(q.By)
-	summary, _, err := r.summarize(ctx, groups.Add, groups.AddForecast)
+	actual, expected := accountSums{}, accountSums{}
+	summary, _, err := r.summarize(ctx, actual.before(groups.Add), expected.before(groups.AddForecast))
+	if err == nil {
+		summary.Customers, err = r.customers(actual, expected)
+	}
 	if err == nil {
 		summary.From = q.Period.From // Dropped months were not read.
 		summary.Closed, err = s.Closed(ctx, q.Period)

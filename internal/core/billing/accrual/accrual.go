@@ -58,6 +58,13 @@ func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
 	return nil
 }
 
+// Begun returns the part of a month's amount that falls on the hours that have begun.
+func (v View) Begun(amount bill.Micros, month bill.Period) bill.Micros {
+	hours := bill.Micros(month.To.Sub(month.From) / hour.Length)
+	begun := bill.Micros(later(month.From, earlier(month.To, v.end)).Sub(month.From) / hour.Length)
+	return amount/hours*begun + amount%hours*begun/hours
+}
+
 // after returns the spans that end after t.
 func (v View) after(t time.Time) []bill.Period {
 	i, _ := slices.BinarySearchFunc(v.spans, t, func(span bill.Period, t time.Time) int {

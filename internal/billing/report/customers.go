@@ -1,0 +1,63 @@
+package report
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// A Customer describes a BillingAccount on a bill by account.
+type Customer struct {
+	Account string `json:"account"`
+	Name    string `json:"name,omitempty"` // That of billTo.
+
+	// Budget is set with a forecast. Like the account's status, it counts amounts as billed.
+	Budget *bill.BudgetStatus `json:"budget,omitempty"`
+}
+
+// accountSums holds the amounts of each BillingAccount, by uid.
+type accountSums map[string]bill.Sums
+
+// before adds each entry, and then passes it to next.
+func (a accountSums) before(next func(bill.Entry) error) func(bill.Entry) error {
+	return func(e bill.Entry) error {
+		if e.Version == nil || e.Version.AccountUID == "" {
+			return next(e)
+		}
+		sums := a[e.Version.AccountUID]
+		err := sums.Add(e.Currency, e.Amount)
+		a[e.Version.AccountUID] = sums
+		return errors.Join(err, next(e))
+	}
+}
+
+// customers returns the accounts with a budget, and those with amounts and a name. A bill of
+// namespaces has none, because access to a namespace does not include its account.
+func (r *entryReader) customers(actual, expected accountSums) (all []Customer, err error) {
+	if r.contracts == nil || !r.withAccounts || !slices.Contains(r.query.By, bill.ByAccount) {
+		return nil, nil
+	}
+	selected := cmp.Or(r.accountUID, r.snapshot.Scope.AccountUID)
+	for i := range r.contracts.accounts {
+		a := &r.contracts.accounts[i]
+		if selected != "" && a.UID != selected {
+			continue
+		}
+		c := Customer{Account: a.Name}
+		if a.BillTo != nil {
+			c.Name = a.BillTo.Name
+		}
+		if a.Budget != nil && r.query.Forecast && a.DeletedAt.IsZero() {
+			amount, overflow := a.Budget.Micros()
+			budget := bill.Budget{Amount: bill.Micros(amount), Currency: a.Budget.Currency}
+			c.Budget, err = new(budget.Check(actual[a.UID], expected[a.UID])), errors.Join(err, overflow)
+		}
+		if _, listed := actual[a.UID]; c.Budget != nil || listed && c.Name != "" {
+			all = append(all, c)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Customer) int { return cmp.Compare(a.Account, b.Account) })
+	return all, err
+}
