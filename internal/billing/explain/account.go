@@ -49,6 +49,7 @@ type Step struct {
 	// These are a prepaid credit's balance before and after the month.
 	Available *bill.Micros `json:"availableMicros,omitempty"`
 	Left      *bill.Micros `json:"leftMicros,omitempty"`
+	Expires   bool         `json:"expires,omitempty"` // Left is lost, because this is the credit's last month.
 }
 
 // Source returns the meter with its class.
@@ -68,7 +69,7 @@ func BuildAccount(ctx context.Context, s *report.Snapshot, name string, month bi
 	terms, err := termsOf(settled, "")
 	a.Terms = append([]MonthlyTerms{}, terms...)
 	all := steps{}
-	err = errors.Join(err, all.addLines(settled), all.addTerms(&settled.Account))
+	err = errors.Join(err, all.addLines(settled), all.addTerms(&settled.Account, month))
 	for _, step := range all.sorted(&settled.Account) {
 		if step.Minimum != nil && step.Amount == 0 && a.Total[step.Currency] < *step.Minimum {
 			continue // The minimum is not due for this month.
@@ -118,11 +119,12 @@ func (all steps) addLines(settled report.MonthSettlement) (err error) {
 }
 
 // addTerms describes the minimum and the prepaid credits, including those without a line.
-func (all steps) addTerms(account *contract.Account) error {
+func (all steps) addTerms(account *contract.Account, month bill.Period) error {
 	for _, c := range account.Credits {
 		step := all.get(stepKey{kind: statement.Prepaid, termID: c.ID, currency: c.Currency})
 		available := bill.Micros(*cmp.Or(c.Limit, &c.Available)) // Later months do not lower the limit.
 		step.Available, step.Left = &available, new(available+step.Amount)
+		step.Expires = *step.Left > 0 && c.Until == month.String()
 	}
 	if account.Minimum == nil {
 		return nil

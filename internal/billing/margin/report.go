@@ -18,6 +18,9 @@ type Report struct {
 	Total Figures `json:"total"`
 	Items []Item  `json:"items"`
 
+	// Prepaid is the part of the revenue that is drawn from prepaid credit. The bill lacks it.
+	Prepaid bill.Sums `json:"prepaid,omitempty"`
+
 	// Provisional is the part of the revenue that may change.
 	Provisional bill.Sums `json:"provisional"`
 	Gaps        []Gap     `json:"gaps"`
@@ -36,7 +39,7 @@ type Item struct {
 type Figures struct {
 	Coverage
 
-	Revenue bill.Sums `json:"revenue"` // As on the bill, or accrued.
+	Revenue bill.Sums `json:"revenue"` // As on the bill or accrued, before prepaid credit.
 
 	Cost     *bill.Sums `json:"cost"`     // OpenCost's cost of the workloads.
 	Unbilled *bill.Sums `json:"unbilled"` // The part of Cost that no Subscription pays a meter for.

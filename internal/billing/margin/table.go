@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // The values of the keys account, tenant and namespace for cost that is no customer's.
@@ -43,6 +44,7 @@ type table struct {
 	rows        map[string]*row
 	total       row
 	provisional bill.Sums
+	prepaid     bill.Sums
 
 	months map[string]*knowledge // By name. "" is the whole period.
 	gaps   []Gap
@@ -96,6 +98,9 @@ func (t *table) add(month bill.Period, e bill.Entry, customer string, column fun
 }
 
 func (t *table) addRevenue(month bill.Period, e bill.Entry, provisional bill.Micros) error {
+	if e.Kind == string(statement.Prepaid) { // The credit was paid for, so what it covers is revenue.
+		return t.prepaid.Add(e.Currency, -e.Amount)
+	}
 	return errors.Join(t.provisional.Add(e.Currency, provisional), t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue }))
 }
 
@@ -167,7 +172,7 @@ func (t *table) addHour(h hourState) {
 // report returns the figures, or money.ErrOverflow.
 func (t *table) report() (Report, error) {
 	slices.SortFunc(t.gaps, func(a, b Gap) int { return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Reason, b.Reason)) })
-	r := Report{By: t.keys, Items: make([]Item, 0, len(t.rows)), Provisional: t.provisional, Gaps: t.gaps}
+	r := Report{By: t.keys, Items: make([]Item, 0, len(t.rows)), Provisional: t.provisional, Prepaid: t.prepaid, Gaps: t.gaps}
 	var err error
 	r.Total, err = t.total.figures(*t.months[""])
 	for _, row := range slices.SortedFunc(maps.Values(t.rows), t.compare) {

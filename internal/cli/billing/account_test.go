@@ -1,11 +1,16 @@
 package billing
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/billing/margin"
+	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -107,4 +112,43 @@ func TestExplainAccountSettlesAgain(t *testing.T) {
 	wantSteps(steps)
 	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-20"), Micros: 7e6})
 	wantSteps("idle,cpuHour,,,EUR,2.000000,10.000000,,,,,\ndiscount,,,deal,EUR,-1.000000,9.000000,10,10.000000,,,\n")
+}
+
+func TestCustomersAndExpiringCredit(t *testing.T) {
+	db := billingtest.New(t)
+	db.Account(billingtest.Account{Name: "acme", Terms: `"billTo": {"name": "Acme GmbH"}, "budget": {"amount": "5", "currency": "EUR"},
+		"credits": [{"id": "trial", "amount": "30", "currency": "EUR", "until": "2027-01"}]`})
+	db.Account(billingtest.Account{Name: "globex", Terms: `"billTo": {"name": "Globex Ltd"}, "budget": {"amount": "9", "currency": "EUR"}`})
+	s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "web", NamespaceLabels: billingtest.Tenant("acme")})
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-10"), Meter: "cpuHour", Micros: 10e6}, billingtest.Charge{Hour: billingtest.At("2027-02"), Meter: "cpuHour", Micros: 7e6})
+	run := func(command string) string {
+		t.Helper()
+		return runPlugin(t, db.DSN, strings.Fields(command)...).wantCode(t, 0).stdout
+	}
+	type groups struct {
+		report.Summary
+
+		Items []any `json:"items"`
+	}
+	for scope, want := range map[string]string{
+		"-A": "Acme GmbH 7.000000 ActualExceeded;Globex Ltd 0.000000 WithinBudget;", "--account acme": "Acme GmbH 7.000000 ActualExceeded;", "-n acme": "",
+	} {
+		var got strings.Builder
+		for _, c := range decodeJSON[groups](t, run("bill --by account --forecast -ojson "+scope)).Customers {
+			fmt.Fprintf(&got, "%s %s %s;", c.Name, c.Budget.Actual.Decimal(), c.Budget.State)
+		}
+		wantEqual(t, want, got.String())
+	}
+	wantText(t, "30.000000 available, 20.000000 expired", run("explain --account acme 2027-01"))
+
+	r := decodeJSON[margin.Report](t, run("margin --period 2027-01 -ojson"))
+	wantEqual(t, []bill.Sums{{"EUR": 10e6}, {"EUR": 10e6}}, []bill.Sums{r.Total.Revenue, r.Prepaid})
+	wantText(t, "10.00 EUR of the revenue is paid from prepaid credit", run("margin --period 2027-01"))
+}
+
+func TestIdleReportRoundsQuantities(t *testing.T) {
+	r := decodeJSON[statements.IdleReport](t, `{"meters": [{"meter": "cpuHour", "measured": "1234.567890123456", "billed": "0.001"}]}`)
+	var out strings.Builder
+	writeIdleReport(&out, &r)
+	wantText(t, "cpuHour 1234.57 0.001 ", squeezed(out.String()))
 }

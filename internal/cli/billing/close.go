@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -136,7 +137,7 @@ func writeIdleReport(w io.Writer, r *statements.IdleReport) {
 	if len(r.Meters) > 0 {
 		t := newTable("METER", "MEASURED", "BILLED", "IDLE COST", "SHARED")
 		for _, m := range r.Meters {
-			t.row(m.Meter, number(m.Measured), number(m.Billed), unrounded(&m.Idle, &m.Currency), unrounded(&m.Shared, &m.Currency))
+			t.row(m.Meter, number(unbilled.Round(m.Measured)), number(unbilled.Round(m.Billed)), unrounded(&m.Idle, &m.Currency), unrounded(&m.Shared, &m.Currency))
 		}
 		t.write(w)
 	}

@@ -59,6 +59,8 @@ func ruleOf(s *explain.Step) string {
 		return fmt.Sprintf("%s%% of %s", s.Percent, s.Base.Decimal())
 	case s.Minimum != nil:
 		return "minimum of " + s.Minimum.Decimal()
+	case s.Available != nil && s.Left != nil && s.Expires:
+		return fmt.Sprintf("%s available, %s expired", s.Available.Decimal(), s.Left.Decimal())
 	case s.Available != nil && s.Left != nil:
 		return fmt.Sprintf("%s available, %s left", s.Available.Decimal(), s.Left.Decimal())
 	}

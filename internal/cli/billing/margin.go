@@ -69,6 +69,9 @@ func writeMarginTable(w io.Writer, r margin.Report) {
 	t.write(w)
 
 	var notes []string
+	if len(r.Prepaid) > 0 {
+		notes = append(notes, fmt.Sprintf("%s of the revenue is paid from prepaid credit, which the bill subtracts.", formatSums(r.Prepaid)))
+	}
 	if len(r.Provisional) > 0 {
 		notes = append(notes, fmt.Sprintf("%s of the revenue is provisional and may change.", formatSums(r.Provisional)))
 	}
