@@ -56,7 +56,12 @@ func TestPage(t *testing.T) {
 	}
 
 	accounts := billingtest.New(t)
-	accounts.Contract(billingtest.Account{})
+	acme := accounts.Contract(billingtest.Account{})
+	acme.Terms += `, "budget": {"amount": "100", "currency": "EUR"}`
+	accounts.Account(acme)
+	accounts.Account(billingtest.Account{Name: "trial", Terms: `"credits": [{"id": "trial", "amount": "30", "currency": "EUR", "until": "2027-01"}]`})
+	accounts.Charge(accounts.Subscription(billingtest.Subscription{Namespace: "trial", Name: "app", NamespaceLabels: billingtest.Tenant("trial")}),
+		billingtest.Charge{Hour: billingtest.At("2027-01-10"), Meter: "cpuHour", Micros: 10e6})
 	node := command(t, "node", "--test-reporter=spec", "page.test.js")
 	node.Env = append(os.Environ(), "CHROMIUM="+chromium, "PLUGIN="+plugin, "MARKUP="+markup, "SCREENSHOTS="+os.Getenv("SCREENSHOTS"),
 		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN, "CUSTOM_DSN="+custom(t).DSN,

@@ -36,6 +36,7 @@ interface Summary extends Interval {
   estimated?: Sums;
   idlePending?: boolean;
   contractsPending?: boolean;
+  customers?: { account: string; name?: string; budget?: Budget }[];
 }
 
 interface Bill extends Summary {
@@ -114,6 +115,7 @@ interface MarginFigures {
 }
 
 interface Margins {
+  prepaid?: Sums;
   total: MarginFigures;
   items: (MarginFigures & { keys: Keys })[];
   provisional: Sums;
@@ -232,6 +234,7 @@ interface Step {
   minimumMicros?: string;
   availableMicros?: string;
   leftMicros?: string;
+  expires?: boolean;
 }
 
 interface IdleShare {

@@ -371,7 +371,7 @@ test('-n limits the page, also through a kubeconfig', async (t) => {
 test('10,000 Subscriptions need a bounded DOM', async (t) => {
   const page = await open(t, `${largeUI}#stack=tenant`);
   const requests = await page.evaluate(() => performance.getEntriesByType('resource').filter((entry) => /\/(bills|statements)\?/.test(entry.name)).length);
-  assert.equal(requests, 4);
+  assert.equal(requests, 5);
   const isBounded = async () => assert.ok((await page.locator('*').count()) < 2000);
   assert.equal((await tiles(page))['Month to date'], '500050.00 EUR'); // 0.01 × (1 + … + 10,000)
   assert.equal(await page.locator('.legend li').last().locator('.muted').innerText(), '993 other tenants');
@@ -392,8 +392,9 @@ test('an account has its own bill, contract and statement', async (t) => {
   const page = await open(t, `${(await plugin.serve()).url}#view=accounts&period=2027-01`);
   const screenshot = (/** @type {string} */ name) => variable('SCREENSHOTS') && page.screenshot({ path: `${variable('SCREENSHOTS')}/account-${name}.png`, fullPage: true });
   await screenshot('list');
-  assert.deepEqual(columns(await read(page), 0, 3), [['TOTAL', '80.00 EUR'], ['acme', '30.00 EUR'], ['globex', '50.00 EUR']]);
-  await follow(page, 'tbody a:text-is("acme")');
+  assert.deepEqual(await page.locator('tbody tr > :first-child a').allInnerTexts(), ['globex', '<b>Acme</b> GmbH', 'trial']);
+  assert.deepEqual((await read(page)).map((row) => row[3]), ['50.00 EUR', '30.00 EUR', '0.00 EUR', '80.00 EUR']);
+  await follow(page, 'tbody a:has-text("GmbH")');
   assert.equal((await tiles(page)).TOTAL, '30.00 EUR');
   await screenshot('overview');
 
@@ -419,6 +420,27 @@ test('an account has its own bill, contract and statement', async (t) => {
   await screenshot('statement');
   await follow(page, '#scope a');
   assert.equal((await tiles(page)).TOTAL, '80.00 EUR');
+
+  await show(page, 'view=overview&period=2027-01&account=trial');
+  assert.equal((await tiles(page)).TOTAL, '0.00 EUR');
+  await show(page, 'view=settlement&period=2027-01&account=trial');
+  assert.match(await page.innerText('main'), /30.00 available, 20.00 expired/);
+  await show(page, 'view=margin&period=2027-01');
+  assert.match(await page.innerText('main'), /210.00\sEUR\s+130.00\sEUR\s+of it is paid from prepaid credit/);
+
+  // February bills only acme's minimum of 150.00, which is above its budget.
+  await show(page, 'view=overview');
+  const { 'Month to date': accrued } = await tiles(page);
+  assert.match(await page.innerText('main'), /1 exceeded/);
+  await show(page, 'view=budgets');
+  assert.deepEqual(columns(await read(page), 1, 3, 5), [['Exceeded', '150.00 EUR', '100.00 EUR']]);
+  for (const view of ['accounts', 'trend', 'workloads']) {
+    await show(page, `view=${view}`);
+    const [billed, shown] = await page.locator('.notice:has-text("as billed so far") data').allTextContents();
+    assert.deepEqual([billed, shown], ['150.00 EUR', accrued]);
+  }
+  await show(page, 'view=budgets&ns=acme-a');
+  assert.match(await page.innerText('main'), /No budgets/);
 });
 
 test('every view fits a phone, in both themes', async (t) => {

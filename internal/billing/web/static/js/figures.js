@@ -10,10 +10,11 @@ export const amount = (decimal, currency, title) => h('data', { value: decimal, 
  * Shows one line per currency, or a dash for none.
  * @param {Sums | undefined} sums
  * @param {string} [href] The figure's explanation.
- * @param {{signed?: boolean, unrounded?: boolean}} [options]
+ * @param {{signed?: boolean, unrounded?: boolean, parts?: (Sums | undefined)[]}} [options] If parts cancel out, the figure is zero in their currencies.
  */
-export function figure(sums = {}, href, { signed, unrounded } = {}) {
-  const lines = currencies(sums).map((currency) => {
+export function figure(sums = {}, href, { signed, unrounded, parts = [] } = {}) {
+  const shown = currencies(sums).length ? currencies(sums) : [...new Set(parts.flatMap((part) => Object.keys(part ?? {})))].sort();
+  const lines = shown.map((currency) => {
     const n = micros(sums, currency);
     const sign = signed && n > 0n ? '+' : '';
     return amount(sign + (unrounded ? exact(n) : rounded(n, currency)), currency, `${exact(n)} ${currency}`);
@@ -69,3 +70,6 @@ export const tile = (label, value, note) =>
 
 /** @param {...Content} all */
 export const tiles = (...all) => h('dl', { class: 'tiles' }, all);
+
+/** Returns the amounts that a bill's total consists of. @param {Bill} bill */
+export const partsOf = ({ items, accounts = [] }) => [...items.map((item) => item.own), ...accounts.map((line) => line.total)];

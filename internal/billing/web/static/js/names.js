@@ -23,7 +23,7 @@ export const sourceOf = (of) => (of.meter && of.class ? `${of.meter}/${of.class}
 export const meterOf = (source) => source.split('/', 1)[0];
 
 /** The lines that follow from a contract. */
-export const CONTRACT_KINDS = new Map([['terms', 'Monthly terms'], ['discount', 'Discount'], ['shortfall', 'Shortfall to the minimum'], ['prepaid', 'Prepaid credit']]);
+export const CONTRACT_KINDS = new Map([['terms', 'Allowances and volume pricing'], ['discount', 'Discount'], ['shortfall', 'Shortfall to the minimum'], ['prepaid', 'Prepaid credit']]);
 
 /** Returns text such as "Discount contract". @param {{kind: string, termId?: string}} line */
 export const termName = ({ kind, termId }) => [CONTRACT_KINDS.get(kind) ?? capitalized(kind), termId].filter(Boolean).join(' ');

@@ -1,9 +1,9 @@
 // The current month's cost and forecast against each budget.
 
-import { context, getForecastBill, isCurrentMonth } from '../api.js';
+import { context, getForecastBill, getGroups, isCurrentMonth } from '../api.js';
 import { h } from '../dom.js';
 import { bar, figure, tile, tiles } from '../figures.js';
-import { amended, explanationLink, month } from '../location.js';
+import { amended, explanationLink, month, namespace, pageLink } from '../location.js';
 import { fraction, percent } from '../money.js';
 import { MONTH, periodName } from '../periods.js';
 import { table } from '../table.js';
@@ -26,6 +26,13 @@ const stateOf = (budget) => STATES.get(budget.state) ?? { name: budget.state, to
 
 /** @param {Budget} budget */
 export const budgetBadge = (budget) => badge(`Budget ${stateOf(budget).name.toLowerCase()}`, stateOf(budget).tone);
+
+/** Returns the BillingAccounts with a budget. The API has only those that the caller may read. @param {string} period */
+export async function accountBudgets(period) {
+  if (!isCurrentMonth(period) || context.namespaces || namespace()) return [];
+  const { customers = [] } = await getGroups({ period, by: 'account' });
+  return customers.flatMap(({ budget, account, name }) => (budget ? [{ account, name: name || account, namespace: `Account ${account}`, uid: '', budget }] : []));
+}
 
 /** @returns {View} */
 export const budgetsView = () => ({ title: 'Budgets', body: deferred(() => budgets(month())) });
@@ -50,16 +57,16 @@ async function budgets(period) {
     const now = context.now.slice(0, MONTH);
     return card(empty('Budgets apply to the current month', h('a', { href: amended({ period: now }) }, `Show ${periodName(now)}`)));
   }
-  const bill = await getForecastBill({ period });
+  const [bill, accounts] = await Promise.all([getForecastBill({ period }), accountBudgets(period)]);
   if (!bill.forecast) throw new Error(`The billing API has no forecast for ${periodName(period)}. Check its version, this machine's clock and --clock-offset.`);
   const used = (/** @type {Budget} */ b) => Number(b.forecastMicros) / Number(b.amountMicros) || 0;
   const rank = (/** @type {Budget} */ b) => [...STATES.keys()].indexOf(b.state);
-  const rows = bill.items.flatMap(({ budget, ...item }) => (budget ? [{ ...item, budget }] : []))
+  const rows = [...accounts, ...bill.items.flatMap(({ budget, ...item }) => (budget ? [{ ...item, account: '', budget }] : []))]
     .sort((a, b) => rank(a.budget) - rank(b.budget) || used(b.budget) - used(a.budget));
-  if (!rows.length) return card(empty('No budgets', 'Set ', h('code', {}, 'spec.budget'), ' on a Subscription to compare its monthly cost with a limit.'));
+  if (!rows.length) return card(empty('No budgets', 'Set ', h('code', {}, 'spec.budget'), ' on a Subscription or a BillingAccount to compare its monthly cost with a limit.'));
 
   /** @typedef {typeof rows[number]} Row */
-  const explain = (/** @type {Row} */ r) => explanationLink({}, period, { subtree: r.uid, namespace: r.namespace });
+  const explain = (/** @type {Row} */ r) => (r.account ? pageLink({ account: r.account }) : explanationLink({}, period, { subtree: r.uid, namespace: r.namespace }));
   /** @param {string} title @param {'actualMicros' | 'forecastMicros' | 'amountMicros'} field @param {string} kind @returns {import('../table.js').Column<Row>} */
   const amounts = (title, field, kind) => {
     const sums = (/** @type {Row} */ r) => ({ [r.budget.currency]: r.budget[field] });
@@ -75,7 +82,7 @@ async function budgets(period) {
       table({
         rows,
         columns: [
-          { title: 'Subscription', text: (r) => `${r.namespace}/${r.name}`, cell: (r) => [h('a', { href: explain(r) }, r.name), h('small', {}, r.namespace), uncounted(r.budget)] },
+          { title: 'Budget of', text: (r) => `${r.namespace}/${r.name}`, cell: (r) => [h('a', { href: explain(r) }, r.name), h('small', {}, r.namespace), uncounted(r.budget)] },
           { title: 'State', kind: 'wide', text: (r) => stateOf(r.budget).name, cell: (r) => badge(stateOf(r.budget).name, stateOf(r.budget).tone) },
           { title: 'Forecast against budget', kind: 'graphic wide', cell: (r) => gauge(r.budget) },
           amounts('To date', 'actualMicros', 'number wide'),
@@ -84,6 +91,6 @@ async function budgets(period) {
         ],
       }),
       h('p', { class: 'muted wide' }, 'The solid bar is the cost to date, the pale bar the forecast, and the line the budget.'),
-      h('p', { class: 'muted' }, 'A budget covers a Subscription and its children in the same namespace. ', FORECAST_METHOD)),
+      h('p', { class: 'muted' }, "A Subscription's budget covers it and its children in the same namespace. An account's covers its bill, after its contract. ", FORECAST_METHOD)),
   ];
 }

@@ -48,7 +48,7 @@ async function groups() {
       columns: [
         { title: keyName(key), text: isTime ? (g) => g.keys[key] : name, cell: (g) => h('a', { href: open(g) }, name(g)), total: 'Total' },
         { title: 'Share', kind: 'graphic wide', cell: (g) => share(g.total) },
-        { title: 'Amount', kind: 'number', sums: (g) => g.total, cell: (g) => figure(g.total, explain(g)), total: figure(total) },
+        { title: 'Amount', kind: 'number', sums: (g) => g.total, cell: (g) => figure(g.total, explain(g)), total: figure(total, undefined, { parts: items.map((g) => g.total) }) },
         bill.forecast && {
           title: 'Forecast', kind: 'number', sums: (g) => g.forecast, cell: (g) => figure(g.forecast, explain(g)), total: figure(sum(items.map((g) => g.forecast))),
         },

@@ -69,7 +69,8 @@ async function margins(period, key, accrued) {
   const percent = (/** @type {MarginFigures} */ f) => (f.marginPercent ? `${f.marginPercent}%` : '');
   return [
     tiles(
-      tile('Revenue', figure(total.revenue), provisionalNote(report.provisional)),
+      tile('Revenue', figure(total.revenue),
+        [report.prepaid && [figure(report.prepaid), ' of it is paid from prepaid credit. '], provisionalNote(report.provisional)]),
       tile('Cost of workloads', known(total.cost), total.unbilled && currencies(total.unbilled).length > 0 && [figure(total.unbilled), ' of it is not billed']),
       tile('Idle capacity', known(total.idle), 'Paid for, but unused'),
       tile('Margin', result(total), total.marginPercent && `${percent(total)} of the revenue`)),

@@ -4,7 +4,7 @@
 import { context, getDiff, getForecastBill, getGroups, isCurrentMonth } from '../api.js';
 import { stackedChart } from '../chart.js';
 import { h } from '../dom.js';
-import { figure, provisionalNote, shareOf, tile, tiles } from '../figures.js';
+import { figure, partsOf, provisionalNote, shareOf, tile, tiles } from '../figures.js';
 import { defaultKey } from '../grouping.js';
 import { account, basis, explanationLink, link, month, namespace, pageLink, param, span, where } from '../location.js';
 import { currencies, micros, minus, percent, sum } from '../money.js';
@@ -12,6 +12,7 @@ import { accountLabel, accountOf, count, keyName, valueName } from '../names.js'
 import { clipped, intervalName, isRange, periodName, previous, unitOf } from '../periods.js';
 import { table } from '../table.js';
 import { ACCRUAL, card, cardTitle, deferred, noCharges, notice, select } from '../widgets.js';
+import { accountBudgets } from './budgets.js';
 import { reconciliation, recentStatements } from './statements.js';
 import { monthState, monthTotals, trendChart } from './trend.js';
 import { isNamed, workloadCell, workloadLink } from './workloads.js';
@@ -82,11 +83,12 @@ const keep = (error) => error;
 
 /** @param {Requests} get @param {string} period */
 async function totals(get, period) {
-  const bill = await get.bill();
+  const [bill, accounts] = await Promise.all([get.bill(), accountBudgets(period).catch(keep)]);
+  const states = accounts instanceof Error ? [] : [...accounts, ...bill.items].flatMap((item) => item.budget?.state ?? []);
   return [
     tiles(
       await (isRange(period) ? rangeTiles(bill, period) : isCurrentMonth(period) ? runningTiles(get, period) : monthTiles(get, period)),
-      bill.items.some((item) => item.budget) ? budgetTile(bill.items) : subscriptionTile(bill.items)),
+      accounts instanceof Error ? tile('Budgets', 'Unavailable', accounts.message) : states.length ? budgetTile(states) : subscriptionTile(bill.items)),
     bill.closed && !isRange(period) && reconciliation(bill, period),
     bill.estimated && notice(`The amounts include an estimate of ${estimates(bill)}. They are booked when the month is closed.`),
     'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. They get one when the month is closed.'),
@@ -99,7 +101,7 @@ async function previousMonth(get, period) {
   if (bill instanceof Error) return { tile: tile(periodName(earlier), 'Unavailable', bill.message) };
   const m = bill.months?.find((m) => m.month === earlier);
   const total = m?.coverage === 'charged' ? monthTotals(bill).get(earlier) ?? {} : undefined;
-  return { total, tile: tile(periodName(earlier), figure(total, link('overview', { period: earlier })), m && (total ? `Previous month, ${monthState(m).toLowerCase()}` : monthState(m))) };
+  return { total, tile: tile(periodName(earlier), figure(total, link('overview', { period: earlier }), { parts: total && partsOf(await get.bill()) }), m && (total ? `Previous month, ${monthState(m).toLowerCase()}` : monthState(m))) };
 }
 
 /** @param {Requests} get @param {string} period */
@@ -109,9 +111,9 @@ async function runningTiles(get, period) {
   ]);
   const differs = currencies(minus(days.total, bill.total)).length > 0;
   return [
-    tile('Month to date', figure(days.total, link('groups', basis(true))),
-      !differs ? provisionalNote(bill.provisional) : ['Fees count by day. Charged so far: ', currencies(bill.total).length ? figure(bill.total, link('groups')) : 'nothing']),
-    bill.forecast && tile('Forecast', figure(bill.forecast, link('groups')), earlier.total && relative(bill.forecast, earlier.total, 'the previous month')),
+    tile('Month to date', figure(days.total, link('groups', basis(true)), { parts: days.items.map((g) => g.total) }),
+      !differs ? provisionalNote(bill.provisional) : ['Accrued by day. Billed so far: ', figure(bill.total, link('groups'), { parts: [days.total] })]),
+    bill.forecast && tile('Forecast', figure(bill.forecast, link('groups'), { parts: partsOf(bill) }), earlier.total && relative(bill.forecast, earlier.total, 'the previous month')),
     earlier.total && !(diff instanceof Error) && diff.periods &&
       tile('Change', figure(diff.delta, link('change'), { signed: true }), relative(diff.after, diff.before, intervalName(diff.periods.before))),
     earlier.tile,
@@ -122,7 +124,7 @@ async function runningTiles(get, period) {
 async function monthTiles(get, period) {
   const [bill, earlier] = await Promise.all([get.bill(), previousMonth(get, period)]);
   return [
-    tile('Total', figure(bill.total, link('groups')), provisionalNote(bill.provisional)),
+    tile('Total', figure(bill.total, link('groups'), { parts: partsOf(bill) }), provisionalNote(bill.provisional)),
     earlier.tile,
     earlier.total && tile('Change', figure(minus(bill.total, earlier.total), link('change'), { signed: true }), relative(bill.total, earlier.total, 'the previous month')),
   ];
@@ -133,7 +135,7 @@ async function rangeTiles(bill, period) {
   const earlier = previous(period, context.now);
   const before = await getGroups({ period: earlier, by: 'cluster', accrued: 'true' }).catch(keep);
   return [
-    tile('Total', figure(bill.total, link('groups')), provisionalNote(bill.provisional)),
+    tile('Total', figure(bill.total, link('groups'), { parts: partsOf(bill) }), provisionalNote(bill.provisional)),
     before instanceof Error ? tile(periodName(earlier), 'Unavailable', before.message) : [
       tile(periodName(earlier), figure(before.total, link('overview', { period: earlier })), before.items.length ? 'The days before' : 'No charges'),
       before.items.length > 0 && tile('Change', figure(minus(bill.total, before.total), link('change'), { signed: true }), relative(bill.total, before.total, 'the days before')),
@@ -152,9 +154,8 @@ function relative(after, before, name) {
   return `${changes.join(', ')} against ${name}`.trim();
 }
 
-/** @param {BillItem[]} items */
-function budgetTile(items) {
-  const states = items.flatMap((item) => item.budget?.state ?? []);
+/** @param {string[]} states */
+function budgetTile(states) {
   const [exceeded, atRisk] = ['ActualExceeded', 'ForecastExceeded'].map((state) => states.filter((s) => s === state).length);
   const [text, tone] = exceeded ? [`${exceeded} exceeded`, 'bad'] : atRisk ? [`${atRisk} at risk`, 'warn'] : [`${states.length} on track`, 'good'];
   return tile('Budgets', h('a', { class: tone, href: link('budgets') }, text),

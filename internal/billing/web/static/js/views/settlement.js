@@ -33,7 +33,7 @@ async function settlement(period) {
       columns: [
         { title: 'Step', cell: (s) => [KINDS.get(s.kind) ?? termName(s), s.meter && meterName(sourceOf(s))].filter(Boolean).join(', '), total: 'Total' },
         { title: 'Rule', cell: rule },
-        { title: 'Amount', kind: 'number', cell: (s) => money(s.currency, s.amountMicros), total: figure(report.total) },
+        { title: 'Amount', kind: 'number', cell: (s) => money(s.currency, s.amountMicros), total: figure(report.total, undefined, { parts: report.steps.map((s) => ({ [s.currency]: s.amountMicros })) }) },
         { title: 'Subtotal', kind: 'number wide', cell: (s) => money(s.currency, s.subtotalMicros) },
       ],
     })),
@@ -44,16 +44,16 @@ async function settlement(period) {
 }
 
 /** @param {Step} step */
-function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros, currency }) {
+function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros, expires, currency }) {
   const decimal = (/** @type {string} */ micros) => grouped(rounded(BigInt(micros), currency));
   if (baseMicros) return `${percent}% of ${decimal(baseMicros)}`;
   if (minimumMicros) return `Minimum of ${decimal(minimumMicros)}`;
-  return availableMicros && leftMicros && `${decimal(availableMicros)} available, ${decimal(leftMicros)} left`;
+  return availableMicros && leftMicros && `${decimal(availableMicros)} available, ${decimal(leftMicros)} ${expires ? 'expired' : 'left'}`;
 }
 
 /** @param {MonthlyTerms[]} all @param {boolean} estimated */
 export const monthlyTerms = (all, estimated) => all.map(({ pool, own, currency, offering, ...source }) => {
-  const title = `Monthly terms of ${meterName(sourceOf(source))}`;
+  const title = `Allowances and volume pricing of ${meterName(sourceOf(source))}`;
   if (!pool) return notice(`${title} apply to the whole account, and are on its bill.`);
   return card(
     cardTitle(estimated ? `${title} (estimate)` : title),

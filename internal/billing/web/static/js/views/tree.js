@@ -3,7 +3,7 @@
 import { getForecastBill } from '../api.js';
 import { csvFile } from '../csv.js';
 import { h } from '../dom.js';
-import { figure } from '../figures.js';
+import { figure, partsOf } from '../figures.js';
 import { basis, basisQuery, explanationLink, link, param, remember, span } from '../location.js';
 import { accountLabel, accountOf, capitalized, termName } from '../names.js';
 import { periodName } from '../periods.js';
@@ -120,9 +120,9 @@ function treeTable(bill, period) {
         cell: (i) => [i.state === 'active' ? 'Active' : i.state && badge(stateName(i), 'muted'), ' ', i.budget && i.budget.state !== 'WithinBudget' && budgetBadge(i.budget)],
       },
       { title: 'Amount', kind: 'number wide', sums: (i) => i.own, cell: (i) => figure(i.own, own(i)) },
-      { title: 'With children', kind: 'number', sums: (i) => i.subtree, cell: (i) => figure(i.subtree, subtree(i)), total: figure(bill.total, link('groups', basis())) },
+      { title: 'With children', kind: 'number', sums: (i) => i.subtree, cell: (i) => figure(i.subtree, subtree(i)), total: figure(bill.total, link('groups', basis()), { parts: partsOf(bill) }) },
       bill.forecast && {
-        title: 'Forecast', kind: 'number wide', sums: (i) => i.subtreeForecast, cell: (i) => figure(i.subtreeForecast, subtree(i)), total: figure(bill.forecast, link('groups')),
+        title: 'Forecast', kind: 'number wide', sums: (i) => i.subtreeForecast, cell: (i) => figure(i.subtreeForecast, subtree(i)), total: figure(bill.forecast, link('groups'), { parts: partsOf(bill) }),
       },
     ],
   });

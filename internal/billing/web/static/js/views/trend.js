@@ -1,5 +1,6 @@
 // The bills of the last twelve months.
 
+import { accrualNotice } from '../accrual.js';
 import { getGroups, isCurrentMonth } from '../api.js';
 import { stackedChart } from '../chart.js';
 import { csvFile, keyFields } from '../csv.js';
@@ -80,7 +81,9 @@ async function report(period, count, key, accrued) {
     const earlier = before(m);
     return earlier && show(minus(totals.get(m.month) ?? {}, earlier), earlier);
   };
+  const parts = (/** @type {string} */ month) => bill.items.filter((g) => g.keys.month === month).map((g) => g.total);
   return [
+    current && await accrualNotice(period, current),
     months.some((m) => m.coverage === 'dropped') &&
       notice('The charges of some months are no longer stored, so the total leaves them out. Their ', h('a', { href: link('statements') }, 'statements'), ' remain.'),
     card(
@@ -94,7 +97,10 @@ async function report(period, count, key, accrued) {
         columns: [
           { title: 'Month', cell: (m) => h('a', { href: link(m.coverage === 'dropped' ? 'statements' : 'overview', { period: m.month }) }, periodName(m.month)), total: 'Total' },
           { title: 'State', cell: (m) => badge(monthState(m), monthState(m) === 'Closed' ? 'good' : 'muted') },
-          { title: 'Amount', kind: 'number', cell: (m) => figure(totals.get(m.month), link('groups', { period: m.month, by: key, ...basis(accrued) })), total: figure(bill.total) },
+          {
+            title: 'Amount', kind: 'number', cell: (m) => figure(totals.get(m.month), link('groups', { period: m.month, by: key, ...basis(accrued) }), { parts: parts(m.month) }),
+            total: figure(bill.total, undefined, { parts: bill.items.map((g) => g.total) }),
+          },
           { title: 'Change', kind: 'number wide', cell: (m) => change(m, (delta) => figure(delta, link('change', { period: m.month, ...basis(accrued) }), { signed: true })) },
           { title: 'Percent', kind: 'number wide', cell: (m) => change(m, trend) },
         ],

@@ -1,5 +1,6 @@
 // The usage charges by workload or by the namespace in which they ran, and the rest of the bill.
 
+import { accrualNotice } from '../accrual.js';
 import { getGroups } from '../api.js';
 import { csvFile, keyFields } from '../csv.js';
 import { h } from '../dom.js';
@@ -47,11 +48,11 @@ async function workloads(period, key) {
   const share = shareOf(named.map((g) => g.total));
   const open = (/** @type {Group} */ g) => (key === 'workload' ? workloadLink(g.keys[key]) : link('workloads', { ...basis(), ...where(g.keys) }));
   return [
-    chips.length > 0 && row(chips),
+    chips.length > 0 ? row(chips) : await accrualNotice(period, bill),
     others.length > 0 && tiles(
       tile('Workloads', figure(usage), key === 'workload' ? count(named.length, 'workload') : `In ${count(named.length, 'namespace')}`),
       tile('Other costs', figure(rest), 'Listed below the workloads'),
-      tile('Total', figure(total), 'Workloads and other costs')),
+      tile('Total', figure(total, undefined, { parts: [usage, rest] }), 'Workloads and other costs')),
     card(!named.length ? empty('No workloads', 'None of the amounts below can be traced to a workload.') : table({
       rows: named,
       sort: '-Amount',
