@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -118,11 +119,22 @@ func TestBillUsesCurrencyAssumedByClose(t *testing.T) {
 	wantEqual(t, bill.Sums{"SEK": 5e6, "XXX": 2e6}, readBill(t, db, "--period=2027-01").Total)
 }
 
-// A month that retention has dropped is an error, not a bill of zero.
+func TestBillOfDroppedMonth(t *testing.T) {
+	db := billingtest.Released(t)
+	retained := runPlugin(t, db.DSN, "bill", "--period=2027-01", "--by=day,meter").wantCode(t, 0).stdout
+	if _, err := postgres.FillSums(t.Context(), db.Pool); err != nil {
+		t.Fatal(err)
+	}
+	db.Exec("SELECT finops_drop_months('subscription_charges', 'default', '2027-03-15Z', 31)")
+	runPlugin(t, db.DSN, "bill", "--period=2027-01-20T10").wantCode(t, exitRefused)
+	wantEqual(t, retained, runPlugin(t, db.DSN, "bill", "--period=2027-01", "--by=day,meter").wantCode(t, 0).stdout)
+}
+
+// A month that was dropped before it had sums is an error, not a bill of zero.
 func TestBillRefusesDroppedMonth(t *testing.T) {
 	db := billingtest.Released(t)
 	for _, change := range []string{
-		"SELECT finops_drop_months('subscription_charges', 'default', '2027-03-15Z', 31)",
+		"DROP TABLE subscription_charges_2027_01",
 		"SELECT finops_ensure_months('2027-01-15Z', '2027-01-15Z')", // As a backfill would.
 	} {
 		db.Exec(change)
