@@ -59,5 +59,21 @@ func (r *entryReader) customers(actual, expected accountSums) (all []Customer, e
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Customer) int { return cmp.Compare(a.Account, b.Account) })
-	return all, err
+	return mergeNamesakes(all), err
+}
+
+// mergeNamesakes returns one Customer per account name, because the bill adds up a deleted account
+// and its successor. It has no company name if theirs differ. all must be sorted.
+func mergeNamesakes(all []Customer) (merged []Customer) {
+	for _, c := range all {
+		if len(merged) == 0 || merged[len(merged)-1].Account != c.Account {
+			merged = append(merged, c)
+			continue
+		}
+		last := &merged[len(merged)-1]
+		if last.Budget = cmp.Or(last.Budget, c.Budget); last.Name != c.Name {
+			last.Name = ""
+		}
+	}
+	return merged
 }

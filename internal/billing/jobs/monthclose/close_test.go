@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
@@ -122,10 +123,21 @@ func TestRestoredCostJobDoesNotCloseAgain(t *testing.T) {
 		f.run()
 		f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, "CloseMissing (2027-01)")
 	}
+	const advice = "kubectl finops close --database --period 2027-01 --grace 24h0m0s --issuer='Platform' --number-prefix='INV'"
+	if c := meta.FindStatusCondition(f.job.Status.Conditions, v1alpha1.TypeMonthClosed); !strings.HasSuffix(c.Message, advice) {
+		t.Errorf("want %q at the end of %q", advice, c.Message)
+	}
 	f.closeByHand("2027-01")
 	f.now = at("2027-03-02")
 	f.run()
 	f.wantClosed("2027-01 Person", "2027-02 Platform")
+}
+
+func TestCommandQuotesText(t *testing.T) {
+	got := command(statements.CloseRequest{Month: period("2027-01"), Issuer: "L'équipe $HOME"})
+	if want := `kubectl finops close --database --period 2027-01 --grace 0s --issuer='L'\''équipe $HOME'`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
 }
 
 func TestConcurrentRuns(t *testing.T) {

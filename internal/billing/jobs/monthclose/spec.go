@@ -70,6 +70,25 @@ func request(spec *v1alpha1.MonthClose, month bill.Period, now time.Time) statem
 	}
 }
 
+// command returns the shell command for a request. A first close without these flags would
+// permanently have another issuer and prefix.
+func command(q statements.CloseRequest) string {
+	words := []string{"kubectl finops close --database --period", q.Month.String(), "--grace", q.Grace.String()}
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				words = append(words, flag+"='"+strings.ReplaceAll(value, "'", `'\''`)+"'")
+			}
+		}
+	}
+	add("--issuer", q.Issuer)
+	add("--issuer-address", q.IssuerDetails.Address...)
+	add("--issuer-email", q.IssuerDetails.Email)
+	add("--issuer-tax-id", q.IssuerDetails.TaxID)
+	add("--number-prefix", q.NumberPrefix)
+	return strings.Join(words, " ")
+}
+
 func grace(spec *v1alpha1.MonthClose) time.Duration {
 	if spec.Grace == nil {
 		return statements.DefaultGrace

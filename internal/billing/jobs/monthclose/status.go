@@ -41,7 +41,8 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 		r.emit(ctx, execution.Warning(v1alpha1.ReasonCloseFailed, p.err.Error()))
 	case len(lines) > 0:
 		intro := fmt.Sprintf("cannot close %s: ", p.next)
-		closed = falseCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, intro+strings.Join(lines, "\n"))
+		closed = falseCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, intro+strings.Join(lines, "\n")+
+			"\nTo close it by hand with the settings of this CostJob: "+command(request(r.spec, p.next, r.Started)))
 		for _, line := range lines {
 			r.emit(ctx, execution.Warning(v1alpha1.ReasonCloseBlocked, intro+line))
 		}
