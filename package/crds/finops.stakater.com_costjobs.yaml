@@ -32,6 +32,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
+    - jsonPath: .status.conditions[?(@.type=='Delivered')].reason
+      name: DELIVERY
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:

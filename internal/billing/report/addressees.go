@@ -63,7 +63,8 @@ func (r *entryReader) ownTree(ctx context.Context, tree []bill.Subscription, lis
 
 // needsAddressees reports whether the account of every entry is needed.
 func (r *entryReader) needsAddressees() bool {
-	return r.contracts != nil && (r.accountUID != "" || slices.Contains(r.query.By, bill.ByAccount))
+	budgets := r.query.Forecast && r.withAccounts // See customers.
+	return r.contracts != nil && (budgets || r.accountUID != "" || slices.Contains(r.query.By, bill.ByAccount))
 }
 
 // addressed passes the entries that read yields to visit, with their accounts where those are

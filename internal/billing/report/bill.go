@@ -32,13 +32,16 @@ type Summary struct {
 	// monthly terms, discounts, shortfalls and prepaid credits.
 	Estimated bill.Sums `json:"estimated,omitempty"`
 
+	// Corrections is the part of Total that concerns a month before the one that bills it.
+	Corrections bill.Sums `json:"corrections,omitempty"`
+
 	// IdlePending is true if closing the month will book shares of idle cost.
 	IdlePending bool `json:"idlePending,omitempty"`
 
 	// ContractsPending is the same for monthly terms, discounts, shortfalls and prepaid credits.
 	ContractsPending bool `json:"contractsPending,omitempty"`
 
-	Customers []Customer `json:"customers,omitempty"` // Set if the bill is by account.
+	Customers []Customer `json:"customers,omitempty"` // Set if the bill is by account or has a forecast.
 }
 
 // Add adds an entry to the totals, or returns money.ErrOverflow.
@@ -50,6 +53,9 @@ func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 	if e.Estimated {
 		s.IdlePending, s.ContractsPending = s.IdlePending || e.Kind == "", s.ContractsPending || e.Kind != ""
 		err = s.Estimated.Add(e.Currency, e.Amount)
+	}
+	if e.Concerns != "" && e.Concerns < bill.MonthOf(e.Time).String() {
+		err = errors.Join(err, s.Corrections.Add(e.Currency, e.Amount))
 	}
 	return errors.Join(err, s.Total.Add(e.Currency, e.Amount), s.Provisional.Add(e.Currency, provisional))
 }
@@ -136,7 +142,7 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	if err != nil {
 		return Bill{}, err
 	}
-	summary, chargeables, err := r.summarize(ctx, accounts.divert(actual.add, false), accounts.divert(expected.add, true))
+	summary, chargeables, err := r.summarizeWithCustomers(ctx, accounts.divert(actual.add, false), accounts.divert(expected.add, true))
 	if err != nil {
 		return Bill{}, err
 	}
@@ -175,11 +181,7 @@ func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error
 		return GroupedBill{}, err
 	}
 	groups := bill.NewGrouping(q.By)
-	actual, expected := accountSums{}, accountSums{}
-	summary, _, err := r.summarize(ctx, actual.before(groups.Add), expected.before(groups.AddForecast))
-	if err == nil {
-		summary.Customers, err = r.customers(actual, expected)
-	}
+	summary, _, err := r.summarizeWithCustomers(ctx, groups.Add, groups.AddForecast)
 	if err == nil {
 		summary.From = q.Period.From // Dropped months were not read.
 		summary.Closed, err = s.Closed(ctx, q.Period)

@@ -2,13 +2,14 @@ package report
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-// A Customer describes a BillingAccount on a bill by account.
+// A Customer describes a BillingAccount on a bill by account or with a forecast.
 type Customer struct {
 	Account string `json:"account"`
 	Name    string `json:"name,omitempty"` // That of billTo.
@@ -33,10 +34,20 @@ func (a accountSums) before(next func(bill.Entry) error) func(bill.Entry) error 
 	}
 }
 
+// summarizeWithCustomers is summarize that also sets Customers.
+func (r *entryReader) summarizeWithCustomers(ctx context.Context, add, addForecast func(bill.Entry) error) (Summary, []chargeable, error) {
+	actual, expected := accountSums{}, accountSums{}
+	summary, chargeables, err := r.summarize(ctx, actual.before(add), expected.before(addForecast))
+	if err == nil {
+		summary.Customers, err = r.customers(actual, expected)
+	}
+	return summary, chargeables, err
+}
+
 // customers returns the accounts with a budget, and those with amounts and a name. A bill of
 // namespaces has none, because access to a namespace does not include its account.
 func (r *entryReader) customers(actual, expected accountSums) (all []Customer, err error) {
-	if r.contracts == nil || !r.withAccounts || !slices.Contains(r.query.By, bill.ByAccount) {
+	if r.contracts == nil || !r.withAccounts || !r.query.Forecast && !slices.Contains(r.query.By, bill.ByAccount) {
 		return nil, nil
 	}
 	selected := cmp.Or(r.accountUID, r.snapshot.Scope.AccountUID)

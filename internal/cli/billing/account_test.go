@@ -139,6 +139,12 @@ func TestCustomersAndExpiringCredit(t *testing.T) {
 		}
 		wantEqual(t, want, got.String())
 	}
+	for _, flags := range []string{"--account acme", "-A", "--account acme --by meter"} {
+		text := squeezed(run("bill --forecast " + flags))
+		wantText(t, "account acme 5.00 EUR 7.00 EUR", text)
+		wantEqual(t, flags == "-A", strings.Contains(text, "account globex 9.00 EUR"))
+	}
+	wantEqual(t, false, strings.Contains(run("bill --forecast -n acme"), "BUDGET"))
 	wantText(t, "30.000000 available, 20.000000 expired", run("explain --account acme 2027-01"))
 
 	r := decodeJSON[margin.Report](t, run("margin --period 2027-01 -ojson"))

@@ -258,13 +258,16 @@ func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 		if s.Account != "" {
 			of += ", account " + s.Account
 		}
-		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}, plugin.Printable(of))
+		fmt.Fprintf(w, "Bill for %s (UTC), cluster %s\n\n", bill.Period{From: s.From, To: s.To}.Range(), plugin.Printable(of))
 		table(w)
 		if s.Accrued {
 			fmt.Fprintln(w, "\nAmounts are accrued: a fee counts over the time that it pays for, and an adjustment over its month. The bill can differ.")
 		}
 		if s.Closed {
 			fmt.Fprintln(w, "\nThe period is closed. Its statements are rounded separately, so their total can differ.")
+		}
+		if len(s.Corrections) > 0 {
+			fmt.Fprintf(w, "\n%s of the total corrects earlier months.\n", formatSums(s.Corrections))
 		}
 		if len(s.Provisional) > 0 {
 			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))

@@ -22,7 +22,7 @@ func forecastResult(b report.Bill) result {
 		}
 		t.row(append(totalLabel(3), b.Total, *b.Forecast)...)
 		t.write(w)
-		writeBudgets(w, b.Items)
+		writeBudgets(w, b.Customers, b.Items)
 	})
 	r.csv = func(w *csvWriter) {
 		w.row("uid", "namespace", "name", "offering", "parentUid", "depth", "state", "currency", "own", "subtree", "forecast", "subtreeForecast", "budget", "budgetState")
@@ -45,19 +45,24 @@ func forecastResult(b report.Bill) result {
 }
 
 // writeBudgets prints a table of the budgets, if there are any.
-func writeBudgets(w io.Writer, items []bill.Item) {
+func writeBudgets(w io.Writer, customers []report.Customer, items []bill.Item) {
 	t, empty := newTable("BUDGET OF", "AMOUNT", "COST", "FORECAST", "STATE"), true
-	for _, item := range items {
-		b := item.Budget
+	row := func(name string, b *bill.BudgetStatus) {
 		if b == nil {
-			continue
+			return
 		}
 		state := string(b.State)
 		if len(b.OtherCurrencies) > 0 {
 			state += " (without " + strings.Join(b.OtherCurrencies, ", ") + ")"
 		}
-		t.row(item.Namespace+"/"+item.Name, formatAmount(b.Currency, b.Amount), formatAmount(b.Currency, b.Actual), formatAmount(b.Currency, b.Forecast), state)
+		t.row(name, formatAmount(b.Currency, b.Amount), formatAmount(b.Currency, b.Actual), formatAmount(b.Currency, b.Forecast), state)
 		empty = false
+	}
+	for _, c := range customers {
+		row("account "+c.Account, c.Budget)
+	}
+	for _, item := range items {
+		row(item.Namespace+"/"+item.Name, item.Budget)
 	}
 	if !empty {
 		_, _ = io.WriteString(w, "\n")
@@ -75,6 +80,7 @@ func groupedForecastResult(b api.Groups, keys []bill.Key) result {
 			}
 			row(append(totalLabel(len(keys)), b.Total, *b.Forecast)...)
 		})
+		writeBudgets(w, b.Customers, nil)
 	})
 	r.csv = func(w *csvWriter) {
 		w.row(append(cellsOf(keys), "currency", "total", "forecast")...)

@@ -62,6 +62,8 @@ TOTAL                                      31.80 EUR         741.77 EUR
 BUDGET OF           AMOUNT        COST     FORECAST   STATE
 acme/platform   400.00 EUR   31.80 EUR   441.77 EUR   ForecastExceeded
 
+-6.00 EUR of the total corrects earlier months.
+
 9.00 EUR of the total is provisional and may change.
 `, table)
 	if guide, err := os.ReadFile("../../../docs/guides/budgets.md"); err != nil || !strings.Contains(string(guide), table) {

@@ -74,7 +74,7 @@ func TestBillTreeInScope(t *testing.T) {
 #3,a,backup,o,#2,2,active,EUR,3.000000,3.000000
 `, run("bill", "-A", "-o", "csv"))
 	wantEqual(t, decodeJSON[any](t, `{"cluster": "default", "from": "2027-02-01T00:00:00Z", "to": "2027-03-01T00:00:00Z",
-		"total": {"EUR": "13000000"}, "provisional": {}, "items": [
+		"total": {"EUR": "13000000"}, "provisional": {}, "corrections": {"EUR": "-1000000"}, "items": [
 		{"uid": "#3", "namespace": "a", "name": "backup", "offering": "o", "parentUid": null, "depth": 0, "state": "active",
 		 "own": {"EUR": "3000000"}, "subtree": {"EUR": "3000000"}},
 		{"uid": "#1", "namespace": "a", "name": "root", "offering": "o", "parentUid": null, "depth": 0, "state": "active",

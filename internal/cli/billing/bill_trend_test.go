@@ -61,7 +61,7 @@ func TestTrend(t *testing.T) {
 
 	db.Exec("DROP TABLE subscription_charges_2026_11") // Its correction remains.
 	trend := runPlugin(t, db.DSN, "bill", "--months", "5").wantCode(t, 0)
-	wantEqual(t, `Bill for 2026-10-01 until 2027-03-01 (UTC), cluster default
+	wantEqual(t, `Bill for 2026-10-01..2027-02-28 (UTC), cluster default
 
 MONTH     STATE               AMOUNT
 2026-10   no charges               -

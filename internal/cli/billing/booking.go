@@ -89,6 +89,9 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 	for _, a := range booked.Adjustments {
 		t.row(cmp.Or(path.Join(a.Namespace, a.Name), "account "+a.AccountName), strings.TrimSpace(string(a.Kind)+" "+a.TermID), cmp.Or(a.Source(), "-"), a.Period, a.BillingPeriod, number(a.Amount.Decimal()+" "+a.Currency))
 	}
+	for _, total := range bookedTotals(booked.Adjustments) {
+		t.row(append(totalLabel(5), total)...)
+	}
 	t.write(w)
 	if len(booked.IdleChange) > 0 {
 		fmt.Fprintf(w, "\nThe month's idle shares change by %s. They are booked when it is closed.\n", formatSums(booked.IdleChange))
@@ -104,6 +107,26 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 	default:
 		fmt.Fprintln(w, "\nNothing was written (dry run).")
 	}
+}
+
+// bookedTotals returns the sum of each currency. It returns none for a single manual
+// adjustment, or if a sum overflows.
+func bookedTotals(all []statement.Adjustment) (totals []number) {
+	if len(all) == 1 && all[0].Kind != statement.Rerate {
+		return nil
+	}
+	var sums bill.Sums
+	currencies := make([]string, len(all)) // Sums omits those that add up to zero.
+	for i := range all {
+		if currencies[i] = all[i].Currency; sums.Add(all[i].Currency, all[i].Amount) != nil {
+			return nil
+		}
+	}
+	slices.Sort(currencies)
+	for _, currency := range slices.Compact(currencies) {
+		totals = append(totals, number(sums[currency].Decimal()+" "+currency))
+	}
+	return totals
 }
 
 // extend appends optional cells, so that the output is unchanged for those who do not use them.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -34,7 +35,7 @@ func newDeliveriesCommand(o *options) *cobra.Command {
 		return o.print(result{
 			value: map[string]any{"deliveries": all},
 			csv:   func(w *csvWriter) { writeDeliveryRecords(w, all) },
-			table: func(w io.Writer) { writeDeliveries(w, all) },
+			table: func(w io.Writer) { writeDeliveries(w, all, undelivered) },
 		})
 	})
 	list.Flags().BoolVar(&undelivered, "undelivered", false, "Show only pending and failed deliveries")
@@ -47,14 +48,35 @@ current destinations. With --channel, this includes what was never delivered the
 such as a month that was closed before the CostJob existed.`,
 			Example: `  kubectl finops deliveries resend --database default-000001 --to billing@acme.example
   kubectl finops deliveries resend --database --period 2027-01 --channel s3`,
-		}, o.changeDeliveries(deliveries.Store.Resend, "queued", "Queued for the next run", "; to deliver what never was, give --channel without --to")),
+		}, o.changeDeliveries(o.resend, "queued", "Queued for the next run", "; to deliver what never was, give --channel without --to")),
 		o.deliveryCommand(&cobra.Command{
 			Use:     "cancel (NUMBER | --period MONTH)",
 			Short:   "Stop retrying pending and failed deliveries",
 			Example: `  kubectl finops deliveries cancel --database default-000001 --channel mail`,
-		}, o.changeDeliveries(deliveries.Store.Cancel, "canceled", "Canceled", "; only pending and failed ones can be canceled")),
+		}, o.changeDeliveries(cancelDeliveries, "canceled", "Canceled", "; only pending and failed ones can be canceled")),
 	)
 	return list
+}
+
+// resend also warns of a channel that no run has used. The database does not hold the CostJob's destinations.
+func (o *options) resend(ctx context.Context, store deliveries.Store, f deliveries.Filter) (int64, error) {
+	if f.Channel == "" {
+		return store.Resend(ctx, f)
+	}
+	earlier, err := store.List(ctx, deliveries.Filter{Channel: f.Channel})
+	if err != nil {
+		return 0, err
+	}
+	n, err := store.Resend(ctx, f)
+	if n > 0 && !slices.ContainsFunc(earlier, func(d delivery.Delivery) bool { return d.Destination != "" }) {
+		o.warnf("no run has had a destination for %[1]s: these deliveries fail unless the MonthClose CostJob has spec.monthClose.delivery.%[1]s; "+
+			"to withdraw them, use deliveries cancel", f.Channel)
+	}
+	return n, err
+}
+
+func cancelDeliveries(ctx context.Context, store deliveries.Store, f deliveries.Filter) (int64, error) {
+	return store.Cancel(ctx, f)
 }
 
 type deliveryAction func(context.Context, deliveries.Store, deliveries.Filter) error
@@ -95,12 +117,12 @@ func (o *options) deliveryCommand(cmd *cobra.Command, run deliveryAction) *cobra
 }
 
 // changeDeliveries prints the number of changes: as the field key, or after summary.
-func (o *options) changeDeliveries(change func(deliveries.Store, context.Context, deliveries.Filter) (int64, error), key, summary, hint string) deliveryAction {
+func (o *options) changeDeliveries(change func(context.Context, deliveries.Store, deliveries.Filter) (int64, error), key, summary, hint string) deliveryAction {
 	return func(ctx context.Context, store deliveries.Store, f deliveries.Filter) error {
 		if f.Number == "" && f.Month.From.IsZero() {
 			return bill.Invalidf("name a statement or a month, such as default-000001 or --period 2027-01")
 		}
-		n, err := change(store, ctx, f)
+		n, err := change(ctx, store, f)
 		if err != nil {
 			return err
 		}
@@ -115,9 +137,13 @@ func (o *options) changeDeliveries(change func(deliveries.Store, context.Context
 	}
 }
 
-func writeDeliveries(w io.Writer, all []delivery.Delivery) {
+func writeDeliveries(w io.Writer, all []delivery.Delivery, undelivered bool) {
 	if len(all) == 0 {
-		fmt.Fprintln(w, "No deliveries.")
+		text := "No deliveries."
+		if undelivered {
+			text = "No pending or failed deliveries."
+		}
+		fmt.Fprintln(w, text)
 		return
 	}
 	t := newTable("PERIOD", "NUMBER", "BILLED TO", "CHANNEL", "DESTINATION", "STATE", "ATTEMPTS", "DELIVERED", "ERROR")

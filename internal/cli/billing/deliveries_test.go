@@ -16,13 +16,14 @@ func TestDeliveries(t *testing.T) {
 		fails         bool
 	}{
 		{"", "No deliveries.", false},
+		{"--undelivered", "No pending or failed deliveries.", false},
 		{"resend", "name a statement or a month", true},
 		{"resend default-000001", "give --channel", true},
 		{"resend default-000002 --channel mail", "not found", true},
 		{"resend default-000001 --channel fax", "use mail or s3", true},
 		{`resend default-000001 --to ""`, "--to is empty", true},
 		{"-n acme", "remove --namespace", true},
-		{"resend --period 2027-01 --channel s3", "Queued for the next run: 2.", false},
+		{"resend --period 2027-01 --channel s3", "Queued for the next run: 2. Warning: no run has had a destination for s3", false},
 		{"cancel default-000001 -o json", `"canceled": 1`, false},
 		{"cancel default-000001", "only pending and failed", true},
 		{"default-000001 -o csv", "2027-01,default-000001,,acme,s3,,canceled,0,,,", false},
@@ -33,4 +34,6 @@ func TestDeliveries(t *testing.T) {
 			t.Errorf("%s: exit code %d and %q, want %q", step.command, got.code, output, step.want)
 		}
 	}
+	db.Exec("UPDATE deliveries SET destination = 's3://bills'")
+	wantEqual(t, "", runPlugin(t, db.DSN, shellWords("deliveries resend --period 2027-01 --channel s3")...).wantCode(t, 0).stderr)
 }

@@ -50,15 +50,22 @@ func (o *options) runChecks(ctx context.Context) ([]doctor.Check, error) {
 		in.Store, in.StoreErr = o.store(ctx)
 	}
 	in.Cluster, in.ClusterErr = o.cluster()
-	in.RequestReport = func(ctx context.Context) error {
-		api, err := o.apiClient()
-		if err == nil { // The current month has no statements yet.
-			_, err = api.Statements(ctx, statements.Filter{Month: bill.MonthOf(in.Now)})
-		}
-		return err
-	}
+	in.RequestReport = o.requestReport
 	checks := doctor.Run(ctx, in, func(name string) { o.progress("Checking " + name) })
 	return checks, ctx.Err()
+}
+
+// requestReport checks that the billing API answers.
+func (o *options) requestReport(ctx context.Context) error {
+	api, err := o.apiClient()
+	if err != nil {
+		return err
+	}
+	if o.namespaces == nil { // Warnings would be about the context's namespace, which the checks ignore.
+		api.Warn = func(string) {}
+	}
+	_, err = api.Statements(ctx, statements.Filter{Month: bill.MonthOf(o.now())}) // The current month has no statements yet.
+	return err
 }
 
 func doctorResult(checks []doctor.Check) result {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -47,7 +48,7 @@ difference. It covers the whole cluster, and is for platform operators.`,
 			if err != nil {
 				return err
 			}
-			return o.print(result{value: r, table: func(w io.Writer) { writeMarginTable(w, r) }, csv: func(w *csvWriter) { writeMarginRecords(w, r) }})
+			return o.print(result{value: r, table: func(w io.Writer) { writeMarginTable(w, r, o.now()) }, csv: func(w *csvWriter) { writeMarginRecords(w, r) }})
 		},
 	}
 	flags := cmd.Flags()
@@ -59,8 +60,8 @@ difference. It covers the whole cluster, and is for platform operators.`,
 	return cmd
 }
 
-func writeMarginTable(w io.Writer, r margin.Report) {
-	fmt.Fprintf(w, "Margin for %s (UTC), cluster %s\n\n", r.Period, plugin.Printable(r.Cluster))
+func writeMarginTable(w io.Writer, r margin.Report, now time.Time) {
+	fmt.Fprintf(w, "Margin for %s (UTC), cluster %s\n\n", r.Range(), plugin.Printable(r.Cluster))
 	t := keyTable(r.By, "REVENUE", "WORKLOAD COST", "OF WHICH UNBILLED", "IDLE COST", "MARGIN", "%")
 	for i := range r.Items {
 		t.row(append(keyLabels(r.By, r.Items[i].Keys, ""), marginCells(r.Items[i].Figures)...)...)
@@ -68,7 +69,22 @@ func writeMarginTable(w io.Writer, r margin.Report) {
 	t.row(append(totalLabel(len(r.By)), marginCells(r.Total)...)...)
 	t.write(w)
 
-	var notes []string
+	notes := marginNotes(r, now)
+	if len(notes) > 0 {
+		fmt.Fprintln(w)
+	}
+	for _, note := range notes {
+		fmt.Fprintln(w, plugin.Printable(note))
+	}
+}
+
+func marginNotes(r margin.Report, now time.Time) (notes []string) {
+	if !r.Accrued && r.To.After(now) {
+		notes = append(notes, "The period has not ended, so the revenue lacks fees that are not due yet, such as monthly ones. Add --accrued to count them.")
+	}
+	if r.Total.Unbilled != nil && len(*r.Total.Unbilled) > 0 {
+		notes = append(notes, "UNBILLED is OpenCost's cost, which includes unused requests. The unbilled command prices only usage, at the PriceBook's rates.")
+	}
 	if len(r.Prepaid) > 0 {
 		notes = append(notes, fmt.Sprintf("%s of the revenue is paid from prepaid credit, which the bill subtracts.", formatSums(r.Prepaid)))
 	}
@@ -94,12 +110,7 @@ func writeMarginTable(w io.Writer, r margin.Report) {
 	if r.Total.Margin != nil && len(bill.Currencies(r.Total.Revenue, *r.Total.Margin)) > 1 {
 		notes = append(notes, "Currencies are not converted, so each has its own margin.")
 	}
-	if len(notes) > 0 {
-		fmt.Fprintln(w)
-	}
-	for _, note := range notes {
-		fmt.Fprintln(w, plugin.Printable(note))
-	}
+	return notes
 }
 
 // marginCells shows a margin that lacks some cost as an upper bound, unless it also lacks revenue.

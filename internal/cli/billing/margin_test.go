@@ -63,6 +63,12 @@ acme,EUR,31.0,7.7,0.7,,23.3,2,0,0,0
 	}
 	wantTexts(t, squeezed(auditOutput(t, db, 0, command)), "TOTAL 31.00 EUR 11.90 EUR 4.90 EUR 1.50 EUR at most 17.60 EUR 56.8\n", "The idle cost of 1 of the 2 hours is missing")
 
+	t.Run("notes", func(t *testing.T) {
+		wantTexts(t, auditOutput(t, db, 0, command), "Margin for 2027-01-20T00..2027-01-20T01 ", "includes unused requests")
+		for flags, want := range map[string]bool{"": true, "--accrued": false, "--period last-month": false} {
+			wantEqual(t, want, strings.Contains(auditOutput(t, db, 0, "margin "+flags), "Add --accrued"))
+		}
+	})
 	t.Run("hours without a cost", func(t *testing.T) {
 		db.Charge(db.Subscription(billingtest.Subscription{Namespace: "other", Name: "fee", ActivatedAt: billingtest.At("2027-02")}),
 			billingtest.Charge{Hour: billingtest.At("2027-02"), Micros: 2e6})

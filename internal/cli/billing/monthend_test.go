@@ -90,8 +90,8 @@ func TestMonthEndGuide(t *testing.T) {
 	}
 
 	db.Exec(strings.Join(grants[2:], ""))
-	// The data starts in mid-January and has workloads without a Subscription.
-	expected := regexp.MustCompile(`Warning: (NotCollected|UsageUnbilled) `)
+	// The data starts in mid-January and has workloads without a Subscription. No CostJob delivers.
+	expected := regexp.MustCompile(`Warning: (NotCollected|UsageUnbilled|no run has had a destination) `)
 	var output strings.Builder
 	for _, command := range regexp.MustCompile(`(?m)^kubectl finops (.*)`).FindAllStringSubmatch(guide, -1) {
 		got := runPlugin(t, dsn.String(), shellWords(command[1])...).wantCode(t, 0)
@@ -163,7 +163,8 @@ func TestRerateReplacesEarlierReratings(t *testing.T) {
 	}
 
 	wantBooked(creditJanuary+"--meter subscription", -1500000) // A credit is no re-rating.
-	wantBooked(rerateJanuary, -250000)                         // Five fees of 0.20 instead of 0.25.
+	wantText(t, "TOTAL -0.250000 EUR\n", squeezed(runPlugin(t, db.DSN, shellWords(rerateJanuary+"--dry-run")...).wantCode(t, 0).stdout))
+	wantBooked(rerateJanuary, -250000) // Five fees of 0.20 instead of 0.25.
 	for _, change := range []string{"-f original.yaml", "-n acme", "--subscription acme/acme-web", "--period 2027-02", "--id c1"} {
 		runPlugin(t, db.DSN, shellWords(rerateJanuary+change)...).wantCode(t, exitRefused)
 	}

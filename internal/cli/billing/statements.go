@@ -3,6 +3,7 @@ package billing
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -12,7 +13,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -70,6 +73,9 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter, 
 		return err
 	}
 	list, err := reports.Statements(ctx, filter)
+	if err == nil && len(list.Statements) == 0 || errors.Is(err, report.ErrNotFound) || apierrors.IsNotFound(err) {
+		o.warnOfAccountStatements()
+	}
 	if err != nil {
 		return err
 	}
@@ -96,6 +102,14 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter, 
 		r.table = func(w io.Writer) { writeStatement(w, &all[0]) }
 	}
 	return o.print(r)
+}
+
+// warnOfAccountStatements explains an empty result for namespaces. It depends only on the
+// flags, so it does not reveal whether an account or a statement exists.
+func (o *options) warnOfAccountStatements() {
+	if scope, err := o.objectScope(""); err == nil && !scope.All() && o.account == "" {
+		o.warnf("namespace %s is selected, which leaves out the statements of BillingAccounts; use --account NAME or -A instead", strings.Join(scope.Namespaces, ", "))
+	}
 }
 
 func writeStatementList(w io.Writer, all []statement.Statement) {

@@ -12,6 +12,14 @@ type UnreachableError struct{ Message string }
 
 func (e *UnreachableError) Error() string { return e.Message }
 
+// AuthorityHint returns advice to append to err if a certificate's authority is unknown, and otherwise "".
+func AuthorityHint(err error) string {
+	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown {
+		return "; set caSecret to a Secret with the authority's certificate"
+	}
+	return ""
+}
+
 // TLSConfig returns a configuration that trusts only the PEM certificates in ca or, if that is
 // empty, the system's authorities.
 func TLSConfig(ca string) (*tls.Config, error) {

@@ -131,7 +131,7 @@ func (b *Bucket) describe(err error) error {
 	if response, ok := errors.AsType[minio.ErrorResponse](err); ok {
 		return errors.New(b.redact(fmt.Sprintf("the service answered %s: %v", response.Code, response)))
 	}
-	return &endpoint.UnreachableError{Message: b.redact(fmt.Sprintf("cannot reach %s: %v", b.config.Endpoint, endpoint.WithoutURL(err)))}
+	return &endpoint.UnreachableError{Message: b.redact(fmt.Sprintf("cannot reach %s: %v", b.config.Endpoint, endpoint.WithoutURL(err))) + endpoint.AuthorityHint(err)}
 }
 
 func (b *Bucket) redact(text string) string {

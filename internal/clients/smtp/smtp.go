@@ -124,7 +124,11 @@ func (s *Sender) send(ctx context.Context, message *mail.Msg) error {
 	}
 	session, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
-		return &endpoint.UnreachableError{Message: "cannot connect to " + client.ServerAddr() + ": " + s.describe(ctx, err)}
+		step := "connect"
+		if strings.Contains(err.Error(), "SMTP AUTH") { // The library has no error type for it.
+			step = "log in"
+		}
+		return &endpoint.UnreachableError{Message: fmt.Sprintf("cannot %s to %s: %s%s", step, client.ServerAddr(), s.describe(ctx, err), endpoint.AuthorityHint(err))}
 	}
 	defer func() { _ = client.CloseWithSMTPClient(session) }()
 	if err := client.SendWithSMTPClient(session, message); err != nil && !message.IsDelivered() {

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -301,7 +302,7 @@ func TestCredentials(t *testing.T) {
 	const wrong, token = "wrong-password", "session-token"
 	f.secrets[smtpPassword], f.secrets[s3SessionToken] = wrong, token
 	f.run()
-	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 8", "535", "is not one mail address")
+	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 8", "cannot log in to 127.0.0.1:", "535", "is not one mail address")
 	f.wantNoSecret(wrong, token, testPassword, "Credential="+testUser, base64.StdEncoding.EncodeToString([]byte("\x00"+testUser+"\x00"+wrong)))
 	if servers.logins >= 5 {
 		t.Errorf("%d wrong logins in one run", servers.logins)
@@ -329,6 +330,26 @@ func TestCredentials(t *testing.T) {
 	f.run()
 	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "delivery.s3 is not set")
 	f.want("objects", servers.keys())
+}
+
+func TestUnknownAuthorityNamesCASecret(t *testing.T) {
+	f := newFixture(t)
+	f.customer("a", "a@a.example")
+	f.deliverTo()
+	f.spec().Delivery.S3.CASecret, f.spec().Delivery.Mail.CASecret = "", ""
+	delete(f.secrets, s3CA)
+	delete(f.secrets, smtpCA)
+	f.run()
+	all, err := f.queue.List(t.Context(), deliveries.Filter{})
+	f.must(err)
+	var named []string
+	for _, d := range all {
+		if d.Destination != "" && strings.Contains(d.Error, "unknown authority; set caSecret") {
+			named = append(named, string(d.Channel))
+		}
+	}
+	slices.Sort(named)
+	f.want("errors that name caSecret", named, "mail", "s3", "s3")
 }
 
 // A crash is a pgx tracer that ends a run at a statement, and lets no later one through.
