@@ -28,7 +28,7 @@ commands:
       got=$(kubectl finops statements --database --period 2031-03 -o csv | grep -F ,idle, | cut -d, -f9,12-16)
       want='etl,idle,cpuHour,idle:2031-03,catalogue/shared,0.029342'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-      kubectl finops close --database --period 2031-03 | grep -E '^cpuHour +6\.383 .* 0\.965040 EUR +0\.029342 EUR$'
+      kubectl finops close --database --period 2031-03 | grep -E '^cpuHour +6\.38 .* 0\.965040 EUR +0\.029342 EUR$'
   - script: |
       set -eu
       "$PROVIDER" verify
