@@ -71,7 +71,7 @@ func TestConformanceReleaseBinaries(t *testing.T) {
 		}
 		user.run(t, "install", "-D", function.Path("function"), "passing/compositions/bin/function-workspace")
 		wantMatch(t, user.run(t, harness, "e2e", provider, "--tests=passing"), `\n4 passed, 0 failed$`)
-		wantMatch(t, user.run(t, "ls", "_output/reports/controlplane"), `^components-locked.xml\ncompositions-workspace.xml\ntenant-monthly-bill.xml$`)
+		wantMatch(t, user.run(t, "ls", "_output/reports/controlplane"), `^components-locked.xml\ncompositions-workspace.xml\nmeters-examples.xml\ntenant-monthly-bill.xml$`)
 	})
 }
 
