@@ -119,10 +119,7 @@ func (m *Mirror) Offering(ctx context.Context, uid string) (Recorded, bool, erro
 // Subscription returns the newest recorded version of a Subscription, if there is
 // one. For an object restored from a backup it looks under the original uid.
 func (m *Mirror) Subscription(ctx context.Context, uid string) (Recorded, bool, error) {
-	return m.lookUp(ctx, func() (Recorded, bool) {
-		r, ok := m.subscriptions.byUID[m.originalUID(uid)]
-		return r.Recorded, ok
-	})
+	return m.lookUp(ctx, func() (Recorded, bool) { return m.subscriptions.get(m.originalUID(uid)) })
 }
 
 // Tombstones returns the removed Subscriptions that still had descendants when the
@@ -176,7 +173,7 @@ func (m *Mirror) storeSubscriptions(ctx context.Context, all []postgres.Subscrip
 			}
 			for i := range all {
 				if v, ok := versions[all[i].UID]; ok {
-					m.subscriptions.put(v.UID, storedRecord(all[i], v))
+					m.subscriptions.put(all[i].UID, storedRecord(all[i], v)) // Shares the uid with the informer's object.
 				}
 			}
 		}, err
@@ -208,7 +205,8 @@ func (m *Mirror) ForgetSubscription(uid string) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if original := m.originalUID(uid); !m.subscriptions.byUID[original].Open() {
+	original := m.originalUID(uid)
+	if r, _ := m.subscriptions.get(original); !r.Open() {
 		m.subscriptions.remove(original)
 	}
 	delete(m.restores, uid)

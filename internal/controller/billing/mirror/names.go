@@ -27,8 +27,8 @@ func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []OpenMember {
 	defer m.mu.Unlock()
 	_, _ = m.ensureLoaded(ctx) // The callers' next write reports an outage.
 	var members []OpenMember
-	for _, uid := range m.subscriptions.byName[key] {
-		if r := m.subscriptions.byUID[uid]; r.Set != "" {
+	for _, r := range m.subscriptions.byName.get(key) {
+		if r.Set != "" {
 			members = append(members, OpenMember{r.Set, r.offering, r.parent})
 		}
 	}

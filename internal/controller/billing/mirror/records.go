@@ -1,8 +1,9 @@
 package mirror
 
 import (
+	"cmp"
 	"hash/maphash"
-	"slices"
+	"strings"
 	"unique"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -15,14 +16,16 @@ import (
 // had before any restore from backup. Open records (activated, not deactivated) are
 // also indexed, so that restored objects can be matched without a query.
 type records struct {
-	byUID     map[string]record
-	byName    uidIndex[ref.Key]
-	providers uidIndex[provision]
+	byUID     map[string]*record
+	byName    *index[ref.Key]
+	providers *index[provision]
 }
 
+// A record is read-only once it is cached.
 type record struct {
 	Recorded
 
+	uid                   string
 	key, offering, parent ref.Key
 }
 
@@ -34,7 +37,29 @@ type provision struct {
 }
 
 func newRecords() records {
-	return records{byUID: map[string]record{}, byName: uidIndex[ref.Key]{}, providers: uidIndex[provision]{}}
+	return records{
+		byUID:  map[string]*record{},
+		byName: &index[ref.Key]{key: func(r *record) ref.Key { return r.key }, compare: ref.Compare},
+		providers: &index[provision]{
+			key: func(r *record) provision { return provision{r.Root, r.offering} },
+			compare: func(a, b provision) int {
+				return cmp.Or(strings.Compare(a.root, b.root), ref.Compare(a.offering, b.offering))
+			},
+		},
+	}
+}
+
+// get returns the zero value if there is no record.
+func (r records) get(uid string) (Recorded, bool) {
+	if found := r.byUID[uid]; found != nil {
+		return found.Recorded, true
+	}
+	return Recorded{}, false
+}
+
+func (r records) activated(uid string) bool {
+	found, _ := r.get(uid)
+	return found.ActivatedAt != nil
 }
 
 func (r records) put(uid string, next record) {
@@ -45,23 +70,23 @@ func (r records) put(uid string, next record) {
 	if next.Root == uid {
 		next.Root = uid // Frees the copy.
 	}
-	r.byUID[uid] = next
+	next.uid, r.byUID[uid] = uid, &next
 	if next.Open() {
-		r.byName.add(next.key, uid)
-		r.providers.add(provision{next.Root, next.offering}, uid)
+		r.byName.add(&next)
+		r.providers.add(&next)
 	}
 }
 
 func (r records) remove(uid string) {
 	if old, ok := r.byUID[uid]; ok {
-		r.byName.remove(old.key, uid)
-		r.providers.remove(provision{old.Root, old.offering}, uid)
+		r.byName.remove(old)
+		r.providers.remove(old)
 		delete(r.byUID, uid)
 	}
 }
 
-func (r record) member(uid string) family.Member {
-	return family.Member{UID: uid, Key: r.key, Parent: r.parent, Root: r.Root, Offering: r.offering, Active: r.Open()}
+func (r *record) member() family.Member {
+	return family.Member{UID: r.uid, Key: r.key, Parent: r.parent, Root: r.Root, Offering: r.offering, Active: r.Open()}
 }
 
 // loadedRecord converts a row that was read from the database.
@@ -108,23 +133,4 @@ func digestLabels(labels map[string]string) uint64 {
 		digest ^= maphash.String(labelsSeed, key+"="+value)
 	}
 	return digest
-}
-
-// A uidIndex holds sorted uids per key. Most keys have one, for which a set would take
-// 256 bytes.
-type uidIndex[K comparable] map[K][]string
-
-func (x uidIndex[K]) add(key K, uid string) {
-	if at, found := slices.BinarySearch(x[key], uid); !found {
-		x[key] = slices.Insert(x[key], at, uid)
-	}
-}
-
-func (x uidIndex[K]) remove(key K, uid string) {
-	if at, found := slices.BinarySearch(x[key], uid); found {
-		x[key] = slices.Delete(x[key], at, at+1)
-	}
-	if len(x[key]) == 0 {
-		delete(x, key)
-	}
 }

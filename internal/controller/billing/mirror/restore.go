@@ -96,7 +96,7 @@ func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 	switch {
 	case c.RestoredFrom != last.restoredFrom, c.NamespaceRestoredFrom != last.namespaceRestoredFrom, queried && c.Labelled != last.labelled:
 		return true
-	case m.subscriptions.byUID[uid].ActivatedAt != nil:
+	case m.subscriptions.activated(uid):
 		return !queried && m.restores[c.UID].lacksEvidence
 	case uid != c.UID, !c.ActivatedAt.IsZero():
 		return true // Records of deleted Subscriptions are not cached.
@@ -106,7 +106,7 @@ func (m *Mirror) mayMatch(c postgres.RestoreCandidate) bool {
 }
 
 func (m *Mirror) hasOpenRecord(c postgres.RestoreCandidate) bool {
-	return len(m.subscriptions.byName[ref.Key{Namespace: c.Namespace, Name: c.Name}]) > 0
+	return len(m.subscriptions.byName.get(ref.Key{Namespace: c.Namespace, Name: c.Name})) > 0
 }
 
 func (m *Mirror) adopt(ctx context.Context, candidates []postgres.RestoreCandidate) error {
@@ -200,14 +200,14 @@ func (m *Mirror) Providers(uid string, offering ref.Key) []family.Member {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	root := m.subscriptions.byUID[m.originalUID(uid)].Root
-	if root == "" {
+	r, _ := m.subscriptions.get(m.originalUID(uid))
+	if r.Root == "" {
 		return nil
 	}
-	uids := m.subscriptions.providers[provision{root, offering}]
-	members := make([]family.Member, 0, len(uids))
-	for _, provider := range uids {
-		members = append(members, m.subscriptions.byUID[provider].member(provider))
+	providers := m.subscriptions.providers.get(provision{r.Root, offering})
+	members := make([]family.Member, 0, len(providers))
+	for _, provider := range providers {
+		members = append(members, provider.member())
 	}
 	return members
 }
@@ -221,5 +221,5 @@ func (m *Mirror) Unmatched(uid string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	last, queried := m.lookups[uid]
-	return queried && !last.OtherAccount && m.originalUID(uid) == uid || m.subscriptions.byUID[uid].ActivatedAt != nil
+	return queried && !last.OtherAccount && m.originalUID(uid) == uid || m.subscriptions.activated(uid)
 }
