@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -17,7 +18,7 @@ import (
 // returns each Subscription's activation and deactivation time by UID, or false if
 // they are not known yet. The database cannot supply them, because it also holds
 // Subscriptions that disappeared from the cluster. It is a no-op on a nil Watcher.
-func (w *Watcher) SetActivePeriods(activePeriods func(context.Context) (map[string]tick.ActivePeriod, bool)) {
+func (w *Watcher) SetActivePeriods(activePeriods func(context.Context) (iter.Seq2[string, tick.ActivePeriod], bool)) {
 	if w == nil {
 		return
 	}
@@ -39,10 +40,33 @@ func (w *Watcher) lag(ctx context.Context, pool *pgxpool.Pool, now time.Time) (*
 	if !ok {
 		return nil, nil //nolint:nilnil // Nil omits the metric.
 	}
-	watermarks, err := postgres.Watermarks(ctx, pool, w.scope.ClusterID, slices.Sorted(maps.Keys(periods)))
-	if err != nil {
-		return nil, err
+	var behind time.Duration
+	for page := range pages(periods) {
+		watermarks, err := postgres.Watermarks(ctx, pool, w.scope.ClusterID, slices.Sorted(maps.Keys(page)))
+		if err != nil {
+			return nil, err
+		}
+		behind = max(behind, charge.Lag(now, page, watermarks))
 	}
-	behind := charge.Lag(now, periods, watermarks)
 	return &behind, nil
+}
+
+// lagPageSize bounds the memory of a refresh, which takes about 400 bytes per Subscription.
+const lagPageSize = 5000
+
+// pages yields the periods in one map, which it reuses.
+func pages(periods iter.Seq2[string, tick.ActivePeriod]) iter.Seq[map[string]tick.ActivePeriod] {
+	return func(yield func(map[string]tick.ActivePeriod) bool) {
+		page := map[string]tick.ActivePeriod{}
+		for uid, period := range periods {
+			if len(page) == lagPageSize {
+				if !yield(page) {
+					return
+				}
+				clear(page)
+			}
+			page[uid] = period
+		}
+		yield(page)
+	}
 }

@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"iter"
 	"sync"
 	"time"
 
@@ -57,7 +58,7 @@ type Watcher struct {
 	log        logging.Logger
 
 	mu            sync.Mutex
-	activePeriods func(context.Context) (map[string]tick.ActivePeriod, bool) // Nil until SetActivePeriods is called.
+	activePeriods func(context.Context) (iter.Seq2[string, tick.ActivePeriod], bool) // Nil until SetActivePeriods is called.
 	valid         bool
 	latest        snapshot
 }

@@ -3,6 +3,8 @@ package database
 import (
 	"context"
 	"fmt"
+	"iter"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -134,7 +136,9 @@ finops_charge_watermark_lag_seconds 7200
 				t.Errorf("refresh() without a connection = %v, want an error and no metrics", err)
 			}
 			connection.setResult(nil)
-			w.SetActivePeriods(func(context.Context) (map[string]tick.ActivePeriod, bool) { return tc.periods, tc.periods != nil })
+			w.SetActivePeriods(func(context.Context) (iter.Seq2[string, tick.ActivePeriod], bool) {
+				return maps.All(tc.periods), tc.periods != nil
+			})
 
 			if _, err := postgres.EnsureMonths(t.Context(), db.Pool, at.Now(), at.Now()); err != nil {
 				t.Fatal(err)
@@ -149,6 +153,35 @@ finops_charge_watermark_lag_seconds 7200
 				t.Errorf("%s\n%v", tc.reason, err)
 			}
 		})
+	}
+}
+
+// The Subscription that lags most counts on whichever page it is.
+func TestLagOverPages(t *testing.T) {
+	t.Parallel()
+	const size = 2*lagPageSize + 1
+	db, now := pgtest.Database(t), time.Date(2026, 4, 1, 10, 0, 0, 0, time.UTC)
+	for _, oldest := range []int{0, lagPageSize - 1, lagPageSize, size - 1} {
+		periods := func(yield func(string, tick.ActivePeriod) bool) {
+			for n := range size {
+				age := time.Hour
+				if n == oldest {
+					age = 3 * time.Hour
+				}
+				if !yield(fmt.Sprintf("00000000-0000-4000-8000-%012d", n), tick.ActivePeriod{ActivatedAt: now.Add(-age)}) {
+					return
+				}
+			}
+		}
+		w := &Watcher{}
+		w.SetActivePeriods(func(context.Context) (iter.Seq2[string, tick.ActivePeriod], bool) { return periods, true })
+		got, err := w.lag(t.Context(), db.Pool, now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if *got != 3*time.Hour {
+			t.Errorf("the lag of Subscription %d is %v, want 3h", oldest, *got)
+		}
 	}
 }
 

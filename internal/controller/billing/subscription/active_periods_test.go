@@ -1,6 +1,7 @@
 package subscription
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -21,12 +22,16 @@ func TestActivePeriods(t *testing.T) {
 		}
 	}
 	periods := activePeriods(informer, func(uid string) string { return "original-" + uid })
-	if known, ok := periods(t.Context()); ok {
-		t.Errorf("got %v before the informer synced", known)
+	if _, ok := periods(t.Context()); ok {
+		t.Error("got periods before the informer synced")
 	}
 	informer.synced = true
 	want := map[string]tick.ActivePeriod{"original-uid-active": {ActivatedAt: earlier.Time}, "original-uid-ended": {ActivatedAt: earlier.Time, DeactivatedAt: noon.Time}}
-	if known, ok := periods(t.Context()); !ok || cmp.Diff(want, known) != "" {
-		t.Errorf("-want, +got:\n%s", cmp.Diff(want, known))
+	known, ok := periods(t.Context())
+	if !ok {
+		t.Fatal("got no periods after the informer synced")
+	}
+	if diff := cmp.Diff(want, maps.Collect(known)); diff != "" {
+		t.Errorf("-want, +got:\n%s", diff)
 	}
 }

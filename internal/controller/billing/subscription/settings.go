@@ -2,6 +2,7 @@ package subscription
 
 import (
 	"context"
+	"iter"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
@@ -35,7 +36,7 @@ type Settings struct {
 
 	// RegisterActivePeriods, if set, is called during setup with a function that lists
 	// the activation and deactivation times of all Subscriptions, by uid.
-	RegisterActivePeriods func(func(context.Context) (map[string]tick.ActivePeriod, bool))
+	RegisterActivePeriods func(func(context.Context) (iter.Seq2[string, tick.ActivePeriod], bool))
 
 	// TargetKinds lists the kinds allowed in spec.lifecycle.targetRef, as
 	// apiVersion/Kind. Empty allows all.
