@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime/debug"
 	"strings"
 	"time"
 
@@ -64,10 +63,6 @@ const (
 	// shutdownTimeout limits the graceful shutdown of the controllers. It is below
 	// gracePeriod to leave time to release the lease.
 	shutdownTimeout = 8 * time.Second
-
-	// controllerGCPercent is the default GOGC. The cache holds every Subscription, and
-	// Go's default of 100 would double that memory.
-	controllerGCPercent = 40
 )
 
 // runController runs the controllers and webhooks until ctx is canceled.
@@ -77,7 +72,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 		return err
 	}
 	if getenv("GOGC") == "" {
-		debug.SetGCPercent(controllerGCPercent)
+		go scaleGCPercent(ctx, gcInterval)
 	}
 	log := newLogger(f)
 	ctrl.SetLogger(log)
