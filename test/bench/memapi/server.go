@@ -238,15 +238,18 @@ func (s *Server) list(w http.ResponseWriter, req *http.Request, r Resource) {
 		s.watch(w, req, r, matches)
 		return
 	}
-	all, version := s.store.list(r.Plural, matches)
-	items := make([]object, 0, len(all))
-	from, _ := strconv.Atoi(req.URL.Query().Get("continue")) // An empty token means the first page.
+	all, version := s.store.list(r.Plural)
+	to, _ := strconv.Atoi(req.URL.Query().Get("continue")) // An empty token means the first page.
 	limit, err := strconv.Atoi(req.URL.Query().Get("limit"))
 	if err != nil || limit == 0 {
 		limit = len(all)
 	}
-	to := min(from+limit, len(all))
-	items = append(items, all[min(from, to):to]...)
+	items := []object{}
+	for ; to < len(all) && len(items) < limit; to++ {
+		if matches(all[to]) {
+			items = append(items, all[to])
+		}
+	}
 	m := map[string]any{"resourceVersion": strconv.Itoa(version)}
 	if to < len(all) {
 		m["continue"] = strconv.Itoa(to)

@@ -52,6 +52,7 @@ type event struct {
 // every write stores a copy.
 type collection struct {
 	objects map[string]object
+	sorted  []object // By key. Nil until a list needs it, and after a write.
 	events  []event
 	notify  chan struct{} // Closed and replaced on every event.
 	writes  int
@@ -81,6 +82,7 @@ func (s *store) commit(resource, kind string, o object) object {
 	m := o.meta()
 	m["resourceVersion"] = strconv.Itoa(s.version)
 	c := s.collection(resource)
+	c.sorted = nil
 	finalizers, _ := m["finalizers"].([]any)
 	switch {
 	case m["deletionTimestamp"] != nil && len(finalizers) == 0:
@@ -128,19 +130,18 @@ func (s *store) update(resource, key string, mutate func(object) error) (object,
 	return s.commit(resource, "MODIFIED", after), nil
 }
 
-// list returns the matching objects, sorted by key, and the current
-// resourceVersion.
-func (s *store) list(resource string, matches func(object) bool) ([]object, int) {
+// list returns all objects, sorted by key, and the current resourceVersion. The caller
+// must not change the result.
+func (s *store) list(resource string) ([]object, int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var all []object
-	objects := s.collection(resource).objects
-	for _, key := range slices.Sorted(maps.Keys(objects)) {
-		if matches(objects[key]) {
-			all = append(all, objects[key])
+	c := s.collection(resource)
+	if c.sorted == nil {
+		for _, key := range slices.Sorted(maps.Keys(c.objects)) {
+			c.sorted = append(c.sorted, c.objects[key])
 		}
 	}
-	return all, s.version
+	return c.sorted, s.version
 }
 
 func (s *store) get(resource, key string) (object, bool) {
