@@ -48,6 +48,17 @@ func FromInt(micros *big.Int) (Micros, error) {
 // Sum returns the total, or [ErrOverflow] if it does not fit. Partial sums may
 // exceed the range, so order does not matter.
 func Sum(amounts ...Micros) (Micros, error) {
+	var sum Micros
+	for _, a := range amounts {
+		if (sum+a > sum) != (a > 0) {
+			return sumExactly(amounts)
+		}
+		sum += a
+	}
+	return sum, nil
+}
+
+func sumExactly(amounts []Micros) (Micros, error) {
 	total := new(big.Int)
 	for _, a := range amounts {
 		total.Add(total, big.NewInt(int64(a)))

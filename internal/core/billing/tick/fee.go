@@ -126,8 +126,11 @@ func (f Fee) Accrued(t time.Time) (money.Micros, time.Time, error) {
 		start = f.grid.boundary(n)
 	}
 	due := f.Boundary(n + 1)
+	if t.Unix() <= start {
+		return 0, due, nil
+	}
 	whole, err := f.Amount(t, due)
-	if err != nil || t.Unix() <= start {
+	if err != nil {
 		return 0, due, err
 	}
 	end := due.Unix()
