@@ -37,7 +37,7 @@ func kindOf(reason charge.LeakReason) Kind {
 	return Doubled
 }
 
-// maxSummaryRows bounds the allocations that Summarize reads for hours without valid
+// maxSummaryRows bounds the allocations that Summarize reads for hours without
 // totals, and the series of custom meters, because close holds the billing lock meanwhile.
 // The last hour read may exceed it.
 const maxSummaryRows = 1_000_000
@@ -45,7 +45,7 @@ const maxSummaryRows = 1_000_000
 // A Summary has the totals of a Report, but only examples of its items.
 type Summary struct {
 	Hours     int // The number of hours covered.
-	Unchecked int // Hours left out: they exceed maxSummaryRows, have only stale totals, or were dropped.
+	Unchecked int // Hours left out: they exceed maxSummaryRows or were dropped.
 	Findings  []Finding
 }
 
@@ -107,12 +107,11 @@ type recordedClaim struct {
 	Meter       meter.Name
 	Measured    *big.Rat
 	Unbilled    charge.Leaks
-	Stale       bool
 }
 
 // Summarize covers the whole cluster. It takes the totals that the charge runs recorded,
 // which outlive retention. It reads allocations only for the newest hours whose totals are
-// missing or stale, and for the last hour of each finding, which supplies the examples.
+// missing, and for the last hour of each finding, which supplies the examples.
 // The totals of custom meters have no class or cost, so it reads their newest series.
 func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Summary, error) {
 	hours, err := readHours(ctx, snap, period, now)
@@ -150,24 +149,24 @@ func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, n
 	return summary, nil
 }
 
-// addRecorded adds the valid recorded totals of all hours but those whose allocations must
+// addRecorded adds the recorded totals of all hours but those whose allocations must
 // be read. It returns the latter.
 func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim, covered coverage) (toRead []storedHour) {
 	var rows int64
 	hasExample := findingSet{}
 	for _, h := range slices.Backward(hours) {
 		claims := slices.DeleteFunc(recorded[h.Hour], func(c recordedClaim) bool { return c.Aggregation != h.Aggregation })
-		valid := len(claims) > 0 && !slices.ContainsFunc(claims, func(c recordedClaim) bool { return c.Stale })
+		counted := len(claims) > 0
 		switch {
-		case valid && h.Final && hasExample.add(claims), !valid && h.Final && rows < maxSummaryRows:
+		case counted && h.Final && hasExample.add(claims), !counted && h.Final && rows < maxSummaryRows:
 			toRead, rows = append(toRead, h), rows+h.CollectedRows
 			covered.add(h.Hour, true)
-		case valid:
+		case counted:
 			for _, c := range claims {
 				t.claims.Merge(charge.Claims{c.Meter: {Measured: c.Measured, Unclaimed: new(big.Rat), Unrated: new(big.Rat), Unbilled: c.Unbilled}})
 			}
 			covered.add(h.Hour, true)
-		case h.Final || len(claims) > 0:
+		case h.Final:
 			covered.add(h.Hour, false)
 		}
 	}

@@ -102,20 +102,20 @@ func TestCloseWarnsAboutLeaks(t *testing.T) {
 	wantTexts(t, stored, "UsageUnbilled", "UsageBilledTwice")
 }
 
-// Hours 0, 1 and 3 were charged after their totals were recorded, and hour 3 has no
-// allocations left. Hour 2 supplies the examples.
-func TestCloseIgnoresStaleTotals(t *testing.T) {
+// Hour 2 is the last with allocations, which replace its totals and supply the examples.
+func TestCloseUsesRecordedTotals(t *testing.T) {
 	db, day := leakyCluster(t), billingtest.At("2027-01-20")
-	for n := range 4 {
+	for n := range 3 {
 		db.Measured(day.Add(time.Duration(n)*time.Hour), "cpuHour", "1000")
 	}
-	db.Exec(`UPDATE usage_claims AS c SET aggregation = h.aggregation,
-		counted_at = CASE WHEN c.hour = '2027-01-20 02:00Z' THEN c.hour + '1h' ELSE c.hour - interval '1 second' END,
+	db.Exec(`UPDATE usage_claims AS c SET aggregation = h.aggregation, counted_at = c.hour + '1h',
 		unbilled = '[{"reason": "NoSubscription", "pricebookId": 1, "quantity": "1000"}]' FROM allocation_hours AS h WHERE h.hour = c.hour`)
-	s := db.Subscription(billingtest.Subscription{Namespace: "restored", Name: "plan"})
-	db.Charge(s, billingtest.Charge{Hour: day, Meter: "cpuHour", Micros: 1}, billingtest.Charge{Hour: day.Add(3 * time.Hour), Meter: "cpuHour", Micros: 1})
+	db.Exec("DELETE FROM provider_allocations WHERE hour < '2027-01-20 02:00Z'")
 	out := runPlugin(t, db.DSN, "close", "--period", "2027-01", "--allow", "HoursMissing,ChargesNotFinal", "--dry-run").wantCode(t, 0)
-	wantTexts(t, out.stderr, "14.50 core-hours, 0.53 EUR, 32.00 JPY", "UsageNotChecked (2027-01): 1 of 4 hours were not checked")
+	wantTexts(t, out.stderr, "2004.00 core-hours, 100.00 EUR, 32.00 JPY")
+	if strings.Contains(out.stderr, "UsageNotChecked") {
+		t.Errorf("the recorded totals cover all hours, but close warns:\n%s", out.stderr)
+	}
 }
 
 func TestCloseWithoutCheckingAllUsage(t *testing.T) {

@@ -120,9 +120,6 @@ func (l loader) loadSnapshot(ctx context.Context) (snapshot, error) {
 // is unclaimed if no Subscription selects it, so only a run over all Subscriptions can
 // sum it. The hours end at boundary, the first hour whose usage may still change.
 func (l loader) uncountedHours(ctx context.Context, boundary time.Time) (postgres.Hours, error) {
-	if l.scope.kind != scopeAll {
-		return postgres.Hours{}, nil
-	}
 	last, err := postgres.CountedThrough(ctx, l.db.pool, l.db.allocationScope())
 	if err != nil {
 		return postgres.Hours{}, err
@@ -130,6 +127,9 @@ func (l loader) uncountedHours(ctx context.Context, boundary time.Time) (postgre
 	hours := postgres.Hours{End: boundary}
 	if !last.IsZero() {
 		hours.First = last.Add(hour.Length)
+	}
+	if l.scope.kind != scopeAll {
+		hours.End = hours.First // It still recounts the earlier hours that it charges.
 	}
 	return hours, nil
 }

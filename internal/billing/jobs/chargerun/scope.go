@@ -38,8 +38,8 @@ type Target struct {
 // returns what blocks the release, or the zero Blocker if the Subscription was
 // released, no longer exists or is not being deleted.
 //
-// Release touches no other Subscription, counts no unclaimed usage and writes no
-// execution record. It returns an error if a CostJob that collects charges exists.
+// Release touches no other Subscription, counts the unclaimed usage of no new hour and
+// writes no execution record. It returns an error if a CostJob that collects charges exists.
 func Release(ctx context.Context, s Settings, d Dependencies, target Target) (charge.Blocker, error) {
 	s.CostJob, s.Schedule = types.NamespacedName{}, hour.Schedule{}
 	d.Log = d.Log.WithValues("only", target.Key)

@@ -94,3 +94,25 @@ func TestRecordedLeaksAgreeWithTheReport(t *testing.T) {
 		t.Errorf("recorded totals, report and summary: -want, +got:\n%s", diff)
 	}
 }
+
+// A release without a charge collector can charge an hour that a removed collector has counted.
+func TestReleaseRecountsUsage(t *testing.T) {
+	s := newScenario(t)
+	priceBook := s.storeRates("EUR", 20000)
+	s.createCostJob("allocations", v1alpha1.CostJobTypeResourceCostCollection)
+	s.createOffering("usage", withMeters(v1alpha1.OfferingSpec{}, v1alpha1.MeterCPUHour))
+	s.createSubscription("other", "usage", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "other"})
+	s.storeAllocation("2026-04-01T12:00:00Z", "api-1", "2", priceBook, true)
+	s.storeAllocation("2026-04-01T13:00:00Z", "api-1", "3", priceBook, true)
+	s.mustRun("2026-04-01T14:00:00Z")
+
+	s.createSubscription("late", "usage", "2026-04-01T12:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
+	s.deleteAndDeactivate("late", "2026-04-01T13:00:00Z")
+	_, err := s.release(t.Context(), s.settings, s.get("late"), "2026-04-01T14:00:05Z")
+	s.must(err)
+
+	got := s.queryStrings(`SELECT concat_ws(' ', meter, l ->> 'reason', l ->> 'quantity') FROM usage_claims, jsonb_array_elements(unbilled) AS l ORDER BY hour, meter`)
+	if diff := cmp.Diff([]string{"cpuHour NoSubscription 3"}, got); diff != "" {
+		t.Errorf("unbilled usage: -want, +got:\n%s", diff)
+	}
+}
