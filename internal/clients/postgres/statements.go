@@ -160,8 +160,17 @@ func AddAdjustments(ctx context.Context, tx pgx.Tx, clusterID string, rows []sta
 	return insert(ctx, tx, "adjustments", columns, values...)
 }
 
+// manyRows is the number of rows above which insert allows generic plans for the rest of the transaction.
+// A report forces custom plans, with which PostgreSQL plans the foreign key check of each row anew.
+const manyRows = 100
+
 // insert copies rows into a table. columns is separated by spaces.
 func insert(ctx context.Context, db DB, table, columns string, rows ...[]any) error {
+	if len(rows) > manyRows {
+		if err := exec(ctx, db, NewQuery("write to table "+table, "SET LOCAL plan_cache_mode = auto")); err != nil {
+			return err
+		}
+	}
 	if _, err := db.CopyFrom(ctx, pgx.Identifier{table}, strings.Fields(columns), pgx.CopyFromRows(rows)); err != nil {
 		return fmt.Errorf("cannot write to table %s: %w", table, err)
 	}
