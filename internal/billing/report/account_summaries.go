@@ -73,7 +73,8 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 	})
 }
 
-// sumAccounts adds a month's entries to the selected sums of each account, and passes the rest to others.
+// sumAccounts adds a month's entries to the selected sums of each account, and passes the rest to
+// others, which may read only their namespace and account.
 func (s *Snapshot) sumAccounts(
 	ctx context.Context, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
 ) (*entryReader, error) {
@@ -81,7 +82,7 @@ func (s *Snapshot) sumAccounts(
 	if err != nil {
 		return nil, err
 	}
-	r.onlyTotals = true
+	r.useCohorts(bill.ByNamespace)
 	expected := map[string]bill.Sums{}
 	expect := func(e bill.Entry) error {
 		own := expected[e.Version.AccountUID]

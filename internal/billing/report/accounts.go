@@ -124,13 +124,12 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 	m.Record = contract.Record{Period: month, Members: map[string]string{}}
 	recorded := m.closed && c.closes.covering(month).Period.Equal(month.From)
 	if m.closed {
-		through := c.closes[len(c.closes)-1].Period
-		q := c.snapshot.Query("the contracts of "+month.String(), sqlFile("contract_records"), pgx.NamedArgs{"from": month.From, "through": through})
-		if err := postgres.Each(ctx, c.snapshot.Tx, q, func(r *struct{ Record *contract.Record }) error {
-			m.Record, recorded = *r.Record, true
-			return nil
-		}); err != nil {
+		record, err := c.readRecord(ctx, month)
+		if err != nil {
 			return nil, err
+		}
+		if record != nil {
+			m.Record, recorded = *record, true
 		}
 	}
 	for i := 0; !recorded && i < len(c.accounts); i++ {

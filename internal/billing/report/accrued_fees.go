@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"math/bits"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
@@ -29,25 +27,10 @@ type subscriptionFee struct {
 
 // A feeSum is a row of fee_sums.sql.
 type feeSum struct {
+	monthHours
+
 	UID, Currency   string
-	Month           time.Time
 	Final, HasTicks bool
-	Hours           pgtype.Bits
-}
-
-// has reports whether the sum includes the hour of t.
-func (s *feeSum) has(t time.Time) bool {
-	i := int(t.Sub(s.Month) / hour.Length)
-	return !t.Before(s.Month) && i < int(s.Hours.Len) && s.Hours.Bytes[i/8]&(0x80>>(i%8)) != 0
-}
-
-func (s *feeSum) lastHour() time.Time {
-	for i, b := range slices.Backward(s.Hours.Bytes) {
-		if b != 0 {
-			return s.Month.Add(time.Duration(8*i+7-bits.TrailingZeros8(b)) * hour.Length)
-		}
-	}
-	return s.Month
 }
 
 // feeSums are the sums of one fee, ordered by their last hour.

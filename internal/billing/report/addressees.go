@@ -61,17 +61,29 @@ func (r *entryReader) ownTree(ctx context.Context, tree []bill.Subscription, lis
 	return bill.Arrange(slices.DeleteFunc(tree, func(s bill.Subscription) bool { return !own[s.UID] })), err
 }
 
-// needsAddressees reports whether the account of every entry is needed.
-func (r *entryReader) needsAddressees() bool {
+// namesAccounts reports whether the query depends on accounts even if they have no terms.
+func (r *entryReader) namesAccounts() bool {
 	budgets := r.query.Forecast && r.withAccounts // See customers.
-	return r.contracts != nil && (budgets || r.accountUID != "" || slices.Contains(r.query.By, bill.ByAccount))
+	return budgets || r.query.Account != "" || r.accountUID != "" || slices.Contains(r.query.By, bill.ByAccount)
 }
+
+// needsAddressees reports whether the account of every entry is needed.
+func (r *entryReader) needsAddressees() bool { return r.contracts != nil && r.namesAccounts() }
 
 // addressed passes the entries that read yields to visit, with their accounts where those are
 // needed. It omits those of other accounts than the selected one.
 func (r *entryReader) addressed(ctx context.Context, visit entryVisitor, read func(entryVisitor) error) error {
 	if r.contracts == nil {
 		return read(visit)
+	}
+	addressAndVisit := func(e bill.Entry, provisional bill.Micros) error {
+		if selected, err := r.address(ctx, &e); !selected {
+			return err
+		}
+		return visit(e, provisional)
+	}
+	if !r.needsAddressees() {
+		return read(addressAndVisit)
 	}
 	type entry struct {
 		bill.Entry
@@ -84,10 +96,7 @@ func (r *entryReader) addressed(ctx context.Context, visit entryVisitor, read fu
 		return nil
 	})
 	for i := 0; err == nil && i < len(all); i++ {
-		var selected bool
-		if selected, err = r.address(ctx, &all[i].Entry); selected {
-			err = visit(all[i].Entry, all[i].provisional)
-		}
+		err = addressAndVisit(all[i].Entry, all[i].provisional)
 	}
 	return err
 }

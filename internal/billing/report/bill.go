@@ -180,6 +180,7 @@ func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error
 	if err != nil {
 		return GroupedBill{}, err
 	}
+	r.useCohorts(q.By...)
 	groups := bill.NewGrouping(q.By)
 	summary, _, err := r.summarizeWithCustomers(ctx, groups.Add, groups.AddForecast)
 	if err == nil {

@@ -72,19 +72,7 @@ func (r ChargeReader) args(args pgx.NamedArgs) pgx.NamedArgs {
 
 // Month returns a month's final and provisional charges. Nil uids select all Subscriptions.
 func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
-	sql := sqlFile("stored_month")
-	if r.checked {
-		covered, err := postgres.One[bool](ctx, r.Snapshot.Tx, r.Snapshot.Query("the number of charges", sqlFile("sums_cover_rows"),
-			pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids}))
-		if err != nil {
-			return nil, err
-		}
-		if !covered {
-			sql = sqlFile("sum_month")
-		}
-	}
-	sums, err := postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sql,
-		r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})))
+	sums, err := r.month(ctx, month, uids)
 	if err != nil {
 		return nil, err
 	}
@@ -98,6 +86,31 @@ func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []strin
 	}
 	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), mixedCurrencies)
 	return append(slices.DeleteFunc(sums, mixed), split...), err
+}
+
+func (r ChargeReader) month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
+	s, args := r.Snapshot, r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})
+	if r.checked {
+		covered, err := postgres.One[bool](ctx, s.Tx, s.Query("the number of charges", sqlFile("sums_cover_rows"), args))
+		if err != nil {
+			return nil, err
+		}
+		if !covered {
+			return postgres.All[ChargeSum](ctx, s.Tx, s.Query("the charges", sqlFile("sum_month"), args))
+		}
+	}
+	type row struct {
+		ChargeSum
+		monthHours
+	}
+	sums := []ChargeSum{}
+	err := postgres.Each(ctx, s.Tx, s.Query("the charges", sqlFile("stored_month"), args), func(c *row) error {
+		c.Month = month.From.UTC()
+		c.First, c.Last, c.Rows = c.firstHour(), c.lastHour(), c.count()
+		sums = append(sums, c.ChargeSum)
+		return nil
+	})
+	return sums, err
 }
 
 // Checked returns a reader for a result that is permanent. Its Month reads the rows if their

@@ -31,6 +31,7 @@ type Contracts struct {
 	parties      map[string]*party
 	latestLabels map[string]map[string]string // By party.namespace.
 	months       map[string]*membership
+	records      recordIndex
 
 	// terms are keyed by a re-rating's id and an Offering's name, or by "" and its uid.
 	terms    map[[2]string]map[meter.Name]*contract.Monthly
@@ -41,7 +42,12 @@ type Contracts struct {
 // NewContracts returns nil if the cluster has never had an account or monthly terms, and the
 // proposed Offerings have none. Those are keyed by NAMESPACE/NAME.
 func (s *Snapshot) NewContracts(ctx context.Context, proposed map[string]contract.Pricing) (*Contracts, error) {
-	used, err := postgres.One[bool](ctx, s.Tx, s.Query("the contracts", sqlFile("has_contracts"), nil))
+	return s.newContracts(ctx, proposed, true)
+}
+
+// newContracts is like NewContracts. Unless anyAccount is set, it ignores accounts that never had terms.
+func (s *Snapshot) newContracts(ctx context.Context, proposed map[string]contract.Pricing, anyAccount bool) (*Contracts, error) {
+	used, err := postgres.One[bool](ctx, s.Tx, s.Query("the contracts", sqlFile("has_contracts"), pgx.NamedArgs{"any_account": anyAccount}))
 	c := &Contracts{
 		snapshot: s, byUID: map[string]*contract.Account{}, parties: map[string]*party{}, latestLabels: map[string]map[string]string{},
 		months: map[string]*membership{}, terms: map[[2]string]map[meter.Name]*contract.Monthly{}, distinct: map[string]*contract.Monthly{},
@@ -109,6 +115,7 @@ func (c *Contracts) Charges(s *Snapshot) ChargeReader {
 func (c *Contracts) AsOf(closed bill.Period) {
 	if c != nil {
 		c.closes = slices.DeleteFunc(c.closes, func(m closedMonth) bool { return m.Period.After(closed.From) })
+		c.records = recordIndex{}
 	}
 }
 
@@ -347,29 +354,30 @@ func (c *Contracts) Members(ctx context.Context, accountUID string, months ...bi
 	return slices.AppendSeq([]string{}, maps.Keys(members)), nil
 }
 
-// bound returns the Subscriptions whose charges a contract can change in a month: the members of
-// accounts with a discount, minimum or credit. It returns nil, which selects all, if there are
-// monthly terms or if that is most of them.
-func (c *Contracts) bound(ctx context.Context, month bill.Period) ([]string, error) {
+// bound returns those of the selected Subscriptions whose charges a contract can change in a month:
+// the members of accounts with a discount, minimum or credit. It returns selected, where nil is all,
+// if there are monthly terms or if those are most of the Subscriptions.
+func (c *Contracts) bound(ctx context.Context, month bill.Period, selected []string) ([]string, error) {
 	if len(c.distinct) > 0 {
-		return nil, nil
+		return selected, nil
 	}
 	m, err := c.membership(ctx, month)
 	if err != nil {
 		return nil, err
 	}
-	hasTerms, uids := map[string]bool{}, []string{}
+	hasTerms, isSelected, uids := map[string]bool{}, setOf(selected), []string{}
 	for i := range m.Accounts {
-		a := &m.Accounts[i]
-		hasTerms[a.UID] = len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0
+		if a := &m.Accounts[i]; len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0 {
+			hasTerms[a.UID] = true
+		}
 	}
 	for uid := range c.parties {
-		if hasTerms[c.accountOf(m, uid)] {
+		if len(hasTerms) > 0 && (selected == nil || isSelected[uid]) && hasTerms[c.accountOf(m, uid)] {
 			uids = append(uids, uid)
 		}
 	}
 	if len(uids) > len(c.parties)/2 {
-		return nil, nil
+		return selected, nil
 	}
 	return uids, nil
 }

@@ -78,6 +78,8 @@ type entryReader struct {
 	uids     []string // Nil selects all.
 	versions map[int64]*bill.Version
 
+	cohorts *cohorts // Nil if every entry needs its own version.
+
 	// period is the part of the bill that is retained. query.Period equals it, except in an
 	// accrued view, where it starts with the month, whose adjustments are spread.
 	period bill.Period
@@ -90,7 +92,6 @@ type entryReader struct {
 	accountUID   string // The selected account.
 	inAccount    map[accountVersion]*bill.Version
 	estimate     estimate
-	onlyTotals   bool // Only the sums of the cluster's month are needed; see [Contracts.bound].
 
 	fees map[string]*subscriptionFee // See readFees.
 
@@ -129,7 +130,7 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 	if r.period = q.Period; q.Accrued {
 		r.query.Period.From = bill.MonthOf(q.Period.From).From
 	}
-	if r.contracts, err = s.NewContracts(ctx, nil); err != nil || q.Account == "" {
+	if r.contracts, err = s.newContracts(ctx, nil, r.namesAccounts()); err != nil || q.Account == "" {
 		return r, err
 	}
 	return r, r.selectAccount(ctx)

@@ -23,6 +23,8 @@ import (
 // An estimate is the settlement of the open months up to the end of a bill, and of the closed
 // months that the next close settles again.
 type estimate struct {
+	complete bool // The months also need the charges that no contract can change.
+
 	firstOpen time.Time
 	months    []settlement.Month
 	result    settlement.Result
@@ -130,9 +132,9 @@ func (t *Settler) withChanged(ctx context.Context, month bill.Period) (months []
 func (r *entryReader) attachContracts(ctx context.Context, months []settlement.Month, month bill.Period) ([]settlement.Month, error) {
 	uids := r.contracts.Neighbors(r.uids)
 	charged := uids
-	if r.onlyTotals && month.From.Equal(r.query.Period.From) {
+	if !r.estimate.complete {
 		var err error
-		if charged, err = r.contracts.bound(ctx, month); err != nil {
+		if charged, err = r.contracts.bound(ctx, month, uids); err != nil {
 			return nil, err
 		}
 		r.estimate.bound = setOf(charged)

@@ -41,7 +41,7 @@ func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Pe
 	if err != nil {
 		return MonthSettlement{}, err
 	}
-	r, err := s.newEntryReader(ctx, Query{Period: month}, nil)
+	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}}, nil)
 	if err == nil {
 		err = r.selectMembers(ctx, account.UID, month)
 	}
@@ -121,6 +121,7 @@ func (r *entryReader) monthsThrough(ctx context.Context, closed bool) (months []
 		return nil, err
 	}
 	if !closed {
+		r.estimate.complete = true
 		err := r.readMonths(ctx, settler)
 		return r.estimate.months, err
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -101,7 +100,7 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 
 // readSamples sets the usage of each Subscription that has enough final hours.
 func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
-	samples, sampled := map[string]*sample{}, map[time.Time][]string{} // The uids by month.
+	samples, sampled := map[string]*sample{}, map[time.Time]*sumQuery{} // By month.
 	for i := range all {
 		p, sufficient := all[i].Sample()
 		if !sufficient {
@@ -110,13 +109,15 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		all[i].Usage = map[forecast.Source]bill.Micros{}
 		uid := all[i].Version.UID
 		samples[uid] = &sample{hours: p, days: wholeDays(p), usage: all[i].Usage}
-		for _, month := range monthStarts(wholeDays(p)) {
-			sampled[month] = append(sampled[month], uid)
+		for _, days := range wholeDays(p).Split(false) {
+			month := bill.MonthOf(days.From).From
+			q := cmp.Or(sampled[month], &sumQuery{days: days, usageOnly: true})
+			q.days, q.uids, sampled[month] = hull(q.days, days), append(q.uids, uid), q
 		}
 	}
-	for month, uids := range sampled {
-		err := r.snapshot.eachSum(ctx, month, uids, true, false, func(s *storedSum) error {
-			if v := r.versions[s.VersionID]; v != nil && samples[v.UID] != nil && s.Meter != string(meter.Subscription) {
+	for _, q := range sampled {
+		err := r.snapshot.eachSum(ctx, *q, func(s *storedSum) error {
+			if v := r.versions[s.VersionID]; v != nil && samples[v.UID] != nil {
 				return samples[v.UID].addDays(s)
 			}
 			return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -95,33 +96,35 @@ func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest
 	if err != nil {
 		return nil, err
 	}
-	needsRows, err := s.estimatesNeedRows(ctx, q, uids)
-	if err != nil {
+	if months, err = s.withoutEstimates(ctx, q, uids, months); err != nil {
 		return nil, err
 	}
-	for _, month := range months {
-		days := wholeDays(overlap(gap, month))
-		if !days.From.Before(days.To) || needsRows(month) {
-			continue
-		}
-		summed, err := postgres.One[bool](ctx, s.Tx, s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{
-			"month": month.From, "uids": uids, "hours": int(days.To.Sub(month.From).Hours()),
-		}))
-		if err != nil {
-			return nil, err
-		}
-		if summed {
+	starts := make([]time.Time, len(months))
+	for i, month := range months {
+		starts[i] = month.From
+	}
+	end := wholeDays(gap).To
+	last := bill.MonthOf(end).From
+	summed := s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{"months": starts, "uids": uids, "last_month": last, "hours": int(end.Sub(last).Hours())})
+	err = postgres.Each(ctx, s.Tx, summed, func(month *time.Time) error {
+		if days := wholeDays(overlap(gap, bill.MonthOf(*month))); days.From.Before(days.To) {
 			rest, gap.From = append(rest, bill.Period{From: gap.From, To: days.From}), days.To
 		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	return slices.DeleteFunc(append(rest, gap), func(p bill.Period) bool { return !p.From.Before(p.To) }), nil
 }
 
-// estimatesNeedRows returns whether a month is open and may have idle shares or contract lines.
-func (s *Snapshot) estimatesNeedRows(ctx context.Context, q Query, uids []string) (func(month bill.Period) bool, error) {
+// withoutEstimates removes the months that are open and may have idle shares or contract lines,
+// which need the rows.
+func (s *Snapshot) withoutEstimates(ctx context.Context, q Query, uids []string, months []bill.Period) ([]bill.Period, error) {
 	all, err := s.closes(ctx)
-	if err != nil {
-		return nil, err
+	isOpen := func(month bill.Period) bool { return !month.From.Before(all.firstOpen()) }
+	if err != nil || q.FinalOnly || q.ChargesOnly || !slices.ContainsFunc(months, isOpen) {
+		return months, err
 	}
 	contracts, err := s.NewContracts(ctx, nil)
 	if err != nil {
@@ -132,8 +135,10 @@ func (s *Snapshot) estimatesNeedRows(ctx context.Context, q Query, uids []string
 		return nil, err
 	}
 	settler, err := s.NewSettler(ctx, uids, versions)
-	estimates := !q.FinalOnly && !q.ChargesOnly && (settler != nil || contracts != nil)
-	return func(month bill.Period) bool { return estimates && !month.From.Before(all.firstOpen()) }, err
+	if settler != nil || contracts != nil {
+		months = slices.DeleteFunc(months, isOpen)
+	}
+	return months, err
 }
 
 // gaps returns the parts of p that retention has dropped from a table.

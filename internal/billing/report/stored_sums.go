@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -19,26 +18,27 @@ const dayLength = 24 * time.Hour
 
 // A storedSum is a row of the view charge_sums.
 type storedSum struct {
+	monthHours
+
 	VersionID       int64
-	Month           time.Time
 	Meter, Currency string
 	Final           bool
 	Amount          money.Micros
 
-	// These are set only on request.
-	Hours pgtype.Bits
-	Daily []int64
+	// Daily has the amounts of the requested days, and Hours is set only with it.
+	Daily    []int64
+	firstDay int // The index of Daily[0] in the month.
 }
 
-// eachDay calls visit with the index and the amount of each day of p that has a charge. p
-// consists of whole days, and can exceed the month.
+// eachDay calls visit with the index and the amount of each requested day of p that has a
+// charge. p consists of whole days, and can exceed the month.
 func (s *storedSum) eachDay(p bill.Period, visit func(day int, amount money.Micros) error) error {
-	first, end := max(0, int(p.From.Sub(s.Month)/dayLength)), min(len(s.Daily), int(p.To.Sub(s.Month)/dayLength))
+	first, end := max(s.firstDay, int(p.From.Sub(s.Month)/dayLength)), min(s.firstDay+len(s.Daily), int(p.To.Sub(s.Month)/dayLength))
 	for day := first; day < end; day++ {
-		if [3]byte(s.Hours.Bytes[3*day:]) == [3]byte{} {
+		if !s.hasDay(day) {
 			continue
 		}
-		if err := visit(day, money.Micros(s.Daily[day])); err != nil {
+		if err := visit(day, money.Micros(s.Daily[day-s.firstDay])); err != nil {
 			return err
 		}
 	}
@@ -67,19 +67,43 @@ func overlap(a, b bill.Period) bill.Period {
 	return a
 }
 
-// eachSum visits the sums of a month. Nil uids select all Subscriptions.
-func (s *Snapshot) eachSum(ctx context.Context, month time.Time, uids []string, daily, finalOnly bool, visit func(*storedSum) error) error {
-	return postgres.Each(ctx, s.Tx, s.Query("the sums of the charges", sqlFile("stored_sums"), pgx.NamedArgs{
-		"month": month, "uids": uids, "daily": daily, "final_only": finalOnly,
-	}), visit)
+// hull returns the shortest period that contains both.
+func hull(a, b bill.Period) bill.Period {
+	if b.From.Before(a.From) {
+		a.From = b.From
+	}
+	if b.To.After(a.To) {
+		a.To = b.To
+	}
+	return a
 }
 
-// monthStarts returns the first instants of the months that overlap p.
-func monthStarts(p bill.Period) (starts []time.Time) {
-	for month := bill.MonthOf(p.From); month.From.Before(p.To); month = bill.MonthOf(month.To) {
-		starts = append(starts, month.From)
-	}
-	return starts
+// A sumQuery selects stored sums.
+type sumQuery struct {
+	days bill.Period // Whole days of one month.
+	uids []string    // Nil selects all Subscriptions.
+
+	finalOnly, usageOnly bool
+}
+
+// eachSum visits sums with their days and without an Amount.
+func (s *Snapshot) eachSum(ctx context.Context, q sumQuery, visit func(*storedSum) error) error {
+	month := bill.MonthOf(q.days.From).From
+	firstDay := int(q.days.From.Sub(month) / dayLength)
+	return postgres.Each(ctx, s.Tx, s.Query("the sums of the charges", sqlFile("stored_sums"), pgx.NamedArgs{
+		"month": month, "first_day": firstDay + 1, "last_day": int(q.days.To.Sub(month) / dayLength),
+		"uids": q.uids, "final_only": q.finalOnly, "usage_only": q.usageOnly,
+	}), func(sum *storedSum) error {
+		sum.Month, sum.firstDay = month, firstDay
+		return visit(sum)
+	})
+}
+
+// eachTotal visits the selected sums of a month, with an Amount instead of days.
+func (r *entryReader) eachTotal(ctx context.Context, month time.Time, visit func(*storedSum) error) error {
+	return postgres.Each(ctx, r.snapshot.Tx, r.snapshot.Query("the sums of the charges", sqlFile("stored_totals"), pgx.NamedArgs{
+		"month": month, "uids": r.uids, "final_only": r.query.FinalOnly, "by_meter": r.bySource(), "by_version": r.cohorts == nil || !r.cohorts.one,
+	}), visit)
 }
 
 // summedMonths returns the months in which p may have charges, including dropped ones.
@@ -165,7 +189,9 @@ func (b *bucket) add(position int, key sumKey, s *storedSum, amount money.Micros
 		}
 		return nil
 	}
-	b.amounts = append(b.amounts, make([]bucketAmount, max(0, position+1-len(b.amounts)))...)
+	if missing := position + 1 - len(b.amounts); missing > 0 {
+		b.amounts = append(b.amounts, make([]bucketAmount, missing)...)
+	}
 	a := &b.amounts[position]
 	if a.charged = true; !s.Final {
 		a.provisional += amount // It overflows only if the total does.
@@ -198,10 +224,17 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 	}
 
 	positions, daily := map[sumKey]int{}, byDay || !days.IsMonth()
-	err = r.snapshot.eachSum(ctx, bill.MonthOf(days.From).From, r.uids, daily, r.query.FinalOnly, func(s *storedSum) error {
+	representative, err := r.representatives(ctx, bill.MonthOf(days.From))
+	if err != nil {
+		return nil, nil, err
+	}
+	add := func(s *storedSum) error {
 		key := sumKey{version: r.versions[s.VersionID], currency: s.Currency}
 		if key.version == nil {
 			return missingVersion(s.VersionID)
+		}
+		if !s.needsRows() { // Its rows are read by uid.
+			key.version = representative(key.version)
 		}
 		if bySource {
 			key.meter = s.Meter
@@ -215,7 +248,12 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 			return buckets[0].add(position, key, s, s.Amount)
 		}
 		return s.eachDay(days, func(day int, amount money.Micros) error { return ofDay[day].add(position, key, s, amount) })
-	})
+	}
+	if daily {
+		err = r.snapshot.eachSum(ctx, sumQuery{days: days, uids: r.uids, finalOnly: r.query.FinalOnly}, add)
+	} else {
+		err = r.eachTotal(ctx, days.From, add)
+	}
 	return keys, buckets, err
 }
 

@@ -1,9 +1,6 @@
--- The columns of sum_month.sql from the stored sums.
+-- The columns of sum_month.sql from the stored sums. The hours stand for first, last and rows.
 SELECT subscription_uid::text AS uid, subscription_version_id AS version_id, charge_source AS meter, currency, finalized AS final,
-       amount_micros::bigint AS amount,
-       month + (position(B'1' IN hours) - 1) * interval '1 hour' AS first,
-       month + (octet_length(rtrim(hours::text, '0')) - 1) * interval '1 hour' AS last,
-       bit_count(hours) AS rows,
+       amount_micros::bigint AS amount, hours,
        CASE WHEN charge_source <> ALL (@unweighed::text[]) THEN quantity END AS quantity,
        CASE WHEN @priced::boolean THEN nullif(unit_price_micros, -1) END AS unit_price, @priced AND unit_price_micros >= 0 AS has_price
   FROM charge_sums

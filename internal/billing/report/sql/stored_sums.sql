@@ -1,7 +1,7 @@
--- The sums of a month. Reading the days takes most of the time, so they are optional.
-SELECT subscription_version_id AS version_id, month, charge_source AS meter, currency, finalized AS final, amount_micros::bigint AS amount,
-       CASE WHEN @daily::boolean THEN hours END AS hours, CASE WHEN @daily THEN daily_micros::bigint[] END AS daily
+-- The sums of a month with the days from @first_day to @last_day, which take most of the time to read.
+SELECT subscription_version_id AS version_id, charge_source AS meter, currency, finalized AS final, hours,
+       daily_micros[@first_day::int : @last_day::int]::bigint[] AS daily
   FROM charge_sums
  WHERE cluster_id = @cluster_id AND month = @month
    AND (@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))
-   AND (NOT @final_only::boolean OR finalized)
+   AND (NOT @final_only::boolean OR finalized) AND (NOT @usage_only::boolean OR charge_source <> 'subscription')

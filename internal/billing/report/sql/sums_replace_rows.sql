@@ -1,10 +1,21 @@
--- Whether the sums of @month can stand for its dropped rows, which are within its first @hours. They cannot
--- if rows were dropped before they were added up, or if an amount gets its currency from its rows.
-SELECT coalesce(bool_or(position(B'1' IN hours) <= @hours::int), false)
-       AND NOT EXISTS (SELECT FROM pending_charge_sums WHERE cluster_id = @cluster_id AND month = @month)
-       AND coalesce(sum(amount_micros), 0) >= (SELECT coalesce(sum(exact_micros), 0)
-                                                 FROM statement_lines
-                                                WHERE cluster_id = @cluster_id AND period = @month AND kind = 'charge')
-       AND bool_or(currency IN ('', 'XXX') AND amount_micros <> 0 AND (@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))) IS NOT TRUE
-  FROM charge_sums
- WHERE cluster_id = @cluster_id AND month = @month
+-- Those of @months whose sums can stand for their dropped rows. They cannot if rows were dropped before they were added up,
+-- or if an amount gets its currency from its rows.
+SELECT month
+  FROM unnest(@months::timestamptz[]) AS dropped (month)
+ CROSS JOIN LATERAL (SELECT sum(amount_micros) AS amount,
+                            bool_or(currency IN ('', 'XXX') AND amount_micros <> 0
+                                    AND (@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids))) AS needs_rows
+                       FROM stored_charge_sums
+                      WHERE cluster_id = @cluster_id AND month = dropped.month) AS summed
+  LEFT JOIN (SELECT period AS month, sum(exact_micros) AS amount
+               FROM statement_lines
+              WHERE cluster_id = @cluster_id AND period = ANY (@months) AND kind = 'charge'
+              GROUP BY period) AS billed USING (month)
+ WHERE NOT summed.needs_rows AND summed.amount >= coalesce(billed.amount, 0)
+   AND month NOT IN (SELECT month FROM pending_charge_sums WHERE cluster_id = @cluster_id)
+   -- The dropped rows of @last_month are in its first @hours, so sums that begin later are of other rows.
+   AND (month < @last_month
+        OR EXISTS (SELECT FROM stored_charge_sums
+                    WHERE cluster_id = @cluster_id AND month = dropped.month AND position(B'1' IN hours) <= @hours::int
+                   OFFSET 0))
+ ORDER BY month

@@ -134,14 +134,11 @@ func (g *Grouping) cohort(v *Version) int32 {
 	if cohort, known := g.cohortOf[v]; known {
 		return cohort
 	}
-	var values strings.Builder
-	for _, key := range g.keys {
-		values.WriteString(Entry{Version: v}.Value(key) + "\x00") // PostgreSQL stores no NUL.
-	}
-	cohort, known := g.cohortByValues[values.String()]
+	values := v.Cohort(g.keys)
+	cohort, known := g.cohortByValues[values]
 	if !known {
 		cohort = int32(len(g.cohorts)) //nolint:gosec // Memory runs out first.
-		g.cohorts, g.cohortByValues[values.String()] = append(g.cohorts, v), cohort
+		g.cohorts, g.cohortByValues[values] = append(g.cohorts, v), cohort
 	}
 	if g.cohortOf[v] = cohort; v.wholeAccount() {
 		g.names[AccountLabel(v.Account)] = AccountLabel(v.Account)

@@ -81,6 +81,18 @@ type Version struct {
 	Account, AccountUID string
 }
 
+// Cohort returns a text that is equal for the versions that the keys do not tell apart.
+func (v *Version) Cohort(keys []Key) string {
+	var values strings.Builder
+	for _, key := range keys {
+		if key != ByDay && key != ByMonth {
+			values.WriteString(Entry{Version: v}.Value(key))
+			values.WriteByte(0) // PostgreSQL stores no NUL.
+		}
+	}
+	return values.String()
+}
+
 // An Entry is a charge, an adjustment, or a sum of those that agree in every key.
 type Entry struct {
 	Version  *Version

@@ -1,0 +1,66 @@
+package report
+
+import (
+	"context"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// cohorts let a reader add up the sums of the Subscription versions that its keys do not tell apart,
+// before they become entries. A month by day has 93 entries per Subscription otherwise.
+type cohorts struct {
+	keys  []bill.Key
+	one   bool            // No key tells versions apart, and no account is needed.
+	moved map[string]bool // The uids that are left out, because their own entries decide under which version a fee accrues.
+}
+
+// useCohorts declares that visitors read no more of an entry's Version than its account and its values of the keys.
+func (r *entryReader) useCohorts(keys ...bill.Key) {
+	if slices.Contains(keys, bill.BySubscription) {
+		return
+	}
+	ofVersion := func(key bill.Key) bool {
+		return !slices.Contains([]bill.Key{bill.ByCluster, bill.ByMeter, bill.ByClass, bill.ByDay, bill.ByMonth}, key)
+	}
+	r.cohorts = &cohorts{keys: keys, one: !slices.ContainsFunc(keys, ofVersion) && !r.needsAddressees(), moved: map[string]bool{}}
+	if !r.query.Accrued {
+		return
+	}
+	seen := map[string]*bill.Version{}
+	for _, v := range r.versions {
+		if other := seen[v.UID]; other != nil && other.Cohort(keys) != v.Cohort(keys) {
+			r.cohorts.moved[v.UID] = true
+		}
+		seen[v.UID] = v
+	}
+}
+
+// representatives returns a function that maps all versions of a cohort that have the same account
+// in a month to one of them. The function runs no query.
+func (r *entryReader) representatives(ctx context.Context, month bill.Period) (func(*bill.Version) *bill.Version, error) {
+	accountOf := func(string) string { return "" }
+	if r.cohorts != nil && r.needsAddressees() && len(r.contracts.accounts) > 0 {
+		m, err := r.contracts.membership(ctx, month)
+		if err != nil {
+			return nil, err
+		}
+		accountOf = func(uid string) string { return r.contracts.accountOf(m, uid) }
+	}
+	first := map[[2]string]*bill.Version{}
+	var last, result *bill.Version // A version's sums are usually adjacent.
+	return func(v *bill.Version) *bill.Version {
+		if v == last {
+			return result
+		}
+		last, result = v, v
+		if r.cohorts != nil && !r.cohorts.moved[v.UID] {
+			key := [2]string{v.Cohort(r.cohorts.keys), accountOf(v.UID)}
+			if first[key] == nil {
+				first[key] = v
+			}
+			result = first[key]
+		}
+		return result
+	}, nil
+}

@@ -1,0 +1,54 @@
+package report
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+)
+
+// monthHours are the hours in which a stored sum has a row. The Bytes of a scanned value are
+// valid only until the next row.
+type monthHours struct {
+	Month time.Time
+	Hours pgtype.Bits
+}
+
+func (m *monthHours) at(i int) time.Time { return m.Month.Add(time.Duration(i) * hour.Length) }
+
+// has reports whether the hour of t is included.
+func (m *monthHours) has(t time.Time) bool {
+	i := int(t.Sub(m.Month) / hour.Length)
+	return !t.Before(m.Month) && i < int(m.Hours.Len) && m.Hours.Bytes[i/8]&(0x80>>(i%8)) != 0
+}
+
+// hasDay reports whether any hour of a day is included. The first day is 0.
+func (m *monthHours) hasDay(day int) bool { return [3]byte(m.Hours.Bytes[3*day:]) != [3]byte{} }
+
+func (m *monthHours) firstHour() time.Time {
+	for i, b := range m.Hours.Bytes {
+		if b != 0 {
+			return m.at(8*i + bits.LeadingZeros8(b))
+		}
+	}
+	return m.Month
+}
+
+func (m *monthHours) lastHour() time.Time {
+	for i, b := range slices.Backward(m.Hours.Bytes) {
+		if b != 0 {
+			return m.at(8*i + 7 - bits.TrailingZeros8(b))
+		}
+	}
+	return m.Month
+}
+
+func (m *monthHours) count() (n int) {
+	for _, b := range m.Hours.Bytes {
+		n += bits.OnesCount8(b)
+	}
+	return n
+}

@@ -1,0 +1,1 @@
+DROP INDEX stored_charge_sums_totals;
