@@ -371,7 +371,7 @@ test('-n limits the page, also through a kubeconfig', async (t) => {
 test('10,000 Subscriptions need a bounded DOM', async (t) => {
   const page = await open(t, `${largeUI}#stack=tenant`);
   const requests = await page.evaluate(() => performance.getEntriesByType('resource').filter((entry) => /\/(bills|statements)\?/.test(entry.name)).length);
-  assert.equal(requests, 5);
+  assert.equal(requests, 4);
   const isBounded = async () => assert.ok((await page.locator('*').count()) < 2000);
   assert.equal((await tiles(page))['Month to date'], '500050.00 EUR'); // 0.01 × (1 + … + 10,000)
   assert.equal(await page.locator('.legend li').last().locator('.muted').innerText(), '993 other tenants');

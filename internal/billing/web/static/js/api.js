@@ -1,7 +1,7 @@
 // Requests reports from kubectl finops ui. URLs are relative, so they carry its token.
 
 import { addMeters, capitalized } from './names.js';
-import { DAY, HOUR, MONTH, rangeOf } from './periods.js';
+import { DAY, MONTH, rangeOf } from './periods.js';
 import { send, withScope } from './scope.js';
 
 const PREFIX = 'apis/billing.finops.stakater.com/v1alpha1';
@@ -143,10 +143,10 @@ export const getExportText = (query) => report('exports', query);
 /** @type {(query: Query) => Promise<Margins>} */
 export const getMargins = (query) => report('margins', query);
 
-/** Reports whether the caller may read margins, by requesting those of one hour. */
+/** Reports whether the caller may read margins, by requesting those of an hour that has no data. */
 export const mayReadMargins = async () =>
   !context.namespaces && !context.account &&
-  request(`${PREFIX}/margins?period=${context.now.slice(0, HOUR)}`, (response) => response.json()).then(() => true, (error) => ![403, 404].includes(error.status));
+  request(`${PREFIX}/margins?period=1970-01-01T00`, (response) => response.json()).then(() => true, (error) => ![403, 404].includes(error.status));
 
 /** Reads a whole file, so that a truncated one is never saved. @param {'exports' | 'statements'} resource @param {Query} query */
 export const getFile = (resource, query) => request(url(resource, query), (response) => response.blob());

@@ -1,9 +1,9 @@
 // The current month's cost and forecast against each budget.
 
-import { context, getForecastBill, getGroups, isCurrentMonth } from '../api.js';
+import { context, getForecastBill, isCurrentMonth } from '../api.js';
 import { h } from '../dom.js';
 import { bar, figure, tile, tiles } from '../figures.js';
-import { amended, explanationLink, month, namespace, pageLink } from '../location.js';
+import { amended, explanationLink, month, pageLink } from '../location.js';
 import { fraction, percent } from '../money.js';
 import { MONTH, periodName } from '../periods.js';
 import { table } from '../table.js';
@@ -27,12 +27,9 @@ const stateOf = (budget) => STATES.get(budget.state) ?? { name: budget.state, to
 /** @param {Budget} budget */
 export const budgetBadge = (budget) => badge(`Budget ${stateOf(budget).name.toLowerCase()}`, stateOf(budget).tone);
 
-/** Returns the BillingAccounts with a budget. The API has only those that the caller may read. @param {string} period */
-export async function accountBudgets(period) {
-  if (!isCurrentMonth(period) || context.namespaces || namespace()) return [];
-  const { customers = [] } = await getGroups({ period, by: 'account' });
-  return customers.flatMap(({ budget, account, name }) => (budget ? [{ account, name: name || account, namespace: `Account ${account}`, uid: '', budget }] : []));
-}
+/** Returns the BillingAccounts with a budget. The API has only those that the caller may read. @param {Bill} bill One with a forecast. */
+export const accountBudgets = ({ customers = [] }) =>
+  customers.flatMap(({ budget, account, name }) => (budget ? [{ account, name: name || account, namespace: `Account ${account}`, uid: '', budget }] : []));
 
 /** @returns {View} */
 export const budgetsView = () => ({ title: 'Budgets', body: deferred(() => budgets(month())) });
@@ -57,7 +54,8 @@ async function budgets(period) {
     const now = context.now.slice(0, MONTH);
     return card(empty('Budgets apply to the current month', h('a', { href: amended({ period: now }) }, `Show ${periodName(now)}`)));
   }
-  const [bill, accounts] = await Promise.all([getForecastBill({ period }), accountBudgets(period)]);
+  const bill = await getForecastBill({ period });
+  const accounts = accountBudgets(bill);
   if (!bill.forecast) throw new Error(`The billing API has no forecast for ${periodName(period)}. Check its version, this machine's clock and --clock-offset.`);
   const used = (/** @type {Budget} */ b) => Number(b.forecastMicros) / Number(b.amountMicros) || 0;
   const rank = (/** @type {Budget} */ b) => [...STATES.keys()].indexOf(b.state);

@@ -36,6 +36,7 @@ function requests(period, stack) {
     bill: shared(() => getForecastBill({ period, accrued })),
     days: shared(() => getGroups({ period, by: `${unitOf(period)},${stack}`, accrued: 'true' })),
     months: shared(() => getGroups({ period: month(), months: '12' })),
+    diff: shared(() => getDiff({ period, compare: previous(period, context.now), by: 'cluster', 'same-days': 'true' })),
   };
 }
 
@@ -48,6 +49,7 @@ export function overviewView() {
   const get = requests(period, stack);
   const title = account() ? `Account ${account()}` : namespace() ? `Namespace ${namespace()}` : 'Overview';
   const summary = deferred(async () => {
+    if (isCurrentMonth(period)) get.diff().catch(() => {}); // It need not wait for the bill. Its tile handles a failure.
     const bill = await get.bill().catch((error) => {
       details.hidden = history.hidden = true; // They would repeat the error.
       throw error;
@@ -83,12 +85,12 @@ const keep = (error) => error;
 
 /** @param {Requests} get @param {string} period */
 async function totals(get, period) {
-  const [bill, accounts] = await Promise.all([get.bill(), accountBudgets(period).catch(keep)]);
-  const states = accounts instanceof Error ? [] : [...accounts, ...bill.items].flatMap((item) => item.budget?.state ?? []);
+  const bill = await get.bill();
+  const states = [...accountBudgets(bill), ...bill.items].flatMap((item) => item.budget?.state ?? []);
   return [
     tiles(
       await (isRange(period) ? rangeTiles(bill, period) : isCurrentMonth(period) ? runningTiles(get, period) : monthTiles(get, period)),
-      accounts instanceof Error ? tile('Budgets', 'Unavailable', accounts.message) : states.length ? budgetTile(states) : subscriptionTile(bill.items)),
+      states.length ? budgetTile(states) : subscriptionTile(bill.items)),
     bill.closed && !isRange(period) && reconciliation(bill, period),
     bill.estimated && notice(`The amounts include an estimate of ${estimates(bill)}. They are booked when the month is closed.`),
     'XXX' in bill.total && notice('XXX marks fees that were charged without a currency. They get one when the month is closed.'),
@@ -106,9 +108,7 @@ async function previousMonth(get, period) {
 
 /** @param {Requests} get @param {string} period */
 async function runningTiles(get, period) {
-  const [bill, days, earlier, diff] = await Promise.all([
-    get.bill(), get.days(), previousMonth(get, period), getDiff({ period, compare: previous(period, context.now), by: 'cluster', 'same-days': 'true' }).catch(keep),
-  ]);
+  const [bill, days, earlier, diff] = await Promise.all([get.bill(), get.days(), previousMonth(get, period), get.diff().catch(keep)]);
   const differs = currencies(minus(days.total, bill.total)).length > 0;
   return [
     tile('Month to date', figure(days.total, link('groups', basis(true)), { parts: days.items.map((g) => g.total) }),
