@@ -25,7 +25,10 @@ const (
 	month         = "2026-01"
 )
 
-var monthStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+var (
+	monthStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+	afterMonth = monthStart.AddDate(0, 1, 2)
+)
 
 var (
 	//go:embed sql/objects.sql
@@ -126,7 +129,11 @@ func (f *fixture) workload() string {
 
 // run runs the plugin against the database, with its clock two days after the month.
 func (f *fixture) run(ctx context.Context, stdout io.Writer, args ...string) (runner.Stats, error) {
-	offset := time.Until(monthStart.AddDate(0, 1, 2)).Round(time.Second)
+	return f.runAt(ctx, afterMonth, stdout, args...)
+}
+
+func (f *fixture) runAt(ctx context.Context, now time.Time, stdout io.Writer, args ...string) (runner.Stats, error) {
+	offset := time.Until(now).Round(time.Second)
 	return f.Stream(ctx, stdout, append(args, "--database", "--clock-offset="+offset.String()),
 		"CLUSTER_ID=bench", "POSTGRES_CONNECTION_STRING="+f.pool.Config().ConnString())
 }

@@ -97,7 +97,7 @@ func offering() v1alpha1.Offering {
 	return v1alpha1.Offering{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "catalogue", Name: "platform", UID: uid("platform"), Generation: 1},
 		Spec: v1alpha1.OfferingSpec{Pricing: v1alpha1.Pricing{
-			SubscriptionFee: &v1alpha1.SubscriptionFee{TickAlignment: v1alpha1.TickAlignmentHourBoundary, Period: "1", PriceMicros: feeMicros},
+			SubscriptionFee: &v1alpha1.SubscriptionFee{TickAlignment: v1alpha1.TickAlignmentHourBoundary, Period: "1", PriceMicros: feeMicros, Currency: "EUR"},
 			ResourcePricing: []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}, {Name: v1alpha1.MeterRAMGbHour}},
 		}},
 	}

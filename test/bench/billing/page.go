@@ -10,13 +10,15 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"time"
 
 	"github.com/provider-finops/provider-finops/test/bench"
 )
 
 const browserDir = "test/ui/_browser"
 
-// pageDuration returns the faster of two loads of the month's overview.
+// pageDuration times the overview in the month's last hour, when it has a forecast and a comparison
+// with the previous month. A note has the time after the month.
 func pageDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 	baseline, err := f.sumsBaseline(ctx)
 	if err != nil {
@@ -27,12 +29,23 @@ func pageDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 			return bench.Measurement{}, fmt.Errorf("cannot install the browser driver: %w\n%s", err, out)
 		}
 	}
-	first, err := f.loadPage(ctx)
+	running, err := f.fasterLoad(ctx, monthStart.AddDate(0, 1, 0).Add(-time.Hour/2))
 	if err != nil {
 		return bench.Measurement{}, err
 	}
-	second, err := f.loadPage(ctx)
-	return bench.Measurement{Value: min(first, second), Baseline: baseline.Seconds(), Unit: "s"}, err
+	ended, err := f.fasterLoad(ctx, afterMonth)
+	note := fmt.Sprintf("the overview of a past month took %.2f s, a ratio of %.2f", ended, ended/baseline.Seconds())
+	return bench.Measurement{Value: running, Baseline: baseline.Seconds(), Unit: "s", Notes: []string{note}}, err
+}
+
+// fasterLoad returns the faster of two results of loadPage.
+func (f *fixture) fasterLoad(ctx context.Context, now time.Time) (float64, error) {
+	first, err := f.loadPage(ctx, now)
+	if err != nil {
+		return 0, err
+	}
+	second, err := f.loadPage(ctx, now)
+	return min(first, second), err
 }
 
 func inBrowserDir(ctx context.Context, name string, args ...string) *exec.Cmd {
@@ -43,12 +56,12 @@ func inBrowserDir(ctx context.Context, name string, args ...string) *exec.Cmd {
 
 // loadPage returns the seconds until the overview is drawn. The plugin and the browser
 // are new, so that nothing is cached.
-func (f *fixture) loadPage(ctx context.Context) (float64, error) {
+func (f *fixture) loadPage(ctx context.Context, now time.Time) (float64, error) {
 	chromium, err := exec.LookPath(cmp.Or(os.Getenv("CHROMIUM"), "chromium"))
 	if err != nil {
 		return 0, fmt.Errorf("install Chromium, or set CHROMIUM to its path: %w", err)
 	}
-	url, stop, err := f.serveUI(ctx)
+	url, stop, err := f.serveUI(ctx, now)
 	if err != nil {
 		return 0, err
 	}
@@ -73,12 +86,12 @@ func (f *fixture) loadPage(ctx context.Context) (float64, error) {
 }
 
 // serveUI runs "kubectl finops ui" until stop is called.
-func (f *fixture) serveUI(ctx context.Context) (url string, stop func(), err error) {
+func (f *fixture) serveUI(ctx context.Context, now time.Time) (url string, stop func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	reader, writer := io.Pipe()
 	exited := make(chan error, 1)
 	go func() {
-		_, err := f.run(ctx, writer, "ui")
+		_, err := f.runAt(ctx, now, writer, "ui")
 		exited <- errors.Join(err, writer.Close())
 	}()
 	lines := bufio.NewScanner(reader)

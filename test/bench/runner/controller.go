@@ -30,7 +30,8 @@ type Controller struct {
 // StartController starts the controller and waits until it serves metrics. The
 // caller must stop it.
 func (r *Runner) StartController(ctx context.Context, kubeconfig, dsn string, flags ...string) (*Controller, error) {
-	openCost := httptest.NewServer(http.NotFoundHandler()) // The setting is required, but no collector runs.
+	openCost := httptest.NewServer(http.NotFoundHandler())            // The setting is required, but no collector runs.
+	flags = append([]string{"--metrics-max-accounts=1000"}, flags...) // The default, which unauthenticated metrics would turn off.
 	return r.startController(ctx, openCost.Close, flags, "KUBECONFIG="+kubeconfig, "POSTGRES_CONNECTION_STRING="+dsn, "OPENCOST_CONNECTION_STRING="+openCost.URL,
 		"OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=opencost", "POD_NAMESPACE=default", "ENABLE_WEBHOOKS=false")
 }

@@ -15,10 +15,10 @@ WITH entries AS (
      ORDER BY version, day
 ), versions AS MATERIALIZED (
     SELECT id AS version, namespace, name, offering_namespace || '/' || offering_name AS offering, offering_uid::text, number,
-           replace(labels::text, ' ', '') AS tags, compatibility_root, tenant
+           namespace_uid, replace(labels::text, ' ', '') AS tags, compatibility_root, tenant
       FROM subscriptions JOIN statements USING (namespace)
 )
-SELECT NULL, amount, 'bench/' || namespace, namespace, 'Namespace', currency, '2026-02-01T00:00:00Z', '2026-01-01T00:00:00Z', NULL, NULL,
+SELECT NULL, amount, concat_ws('/', 'bench', namespace, namespace_uid), namespace, 'Namespace', currency, '2026-02-01T00:00:00Z', '2026-01-01T00:00:00Z', NULL, NULL,
        CASE WHEN usage THEN 'Usage' WHEN charge THEN 'Purchase' ELSE 'Adjustment' END, NULL, coalesce(meter || ' of ' || offering, 'rounding'),
        CASE WHEN usage THEN 'Usage-Based' WHEN charge THEN 'Recurring' ELSE 'One-Time' END,
        to_char(until, 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), to_char(day, 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), NULL, NULL, NULL, NULL, NULL, NULL, NULL,

@@ -11,6 +11,7 @@ SELECT cluster_id, starts, subscription_uid, subscription_version_id, charge_sou
        generate_series(timestamptz '2025-02-01', '2025-12-01', '1 month') AS starts,
        CAST(date_part('day', starts + interval '1 month - 1 day') AS int) AS days
  ORDER BY starts, subscription_uid;
+ANALYZE stored_charge_sums;
 
 INSERT INTO billing_accounts (cluster_id, name, uid, generation, created_at, valid_from, spec)
 SELECT 'bench', namespace, md5('account ' || namespace)::uuid, 1, '2025-02-01Z', '2025-02-01Z',
