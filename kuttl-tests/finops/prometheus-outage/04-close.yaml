@@ -12,6 +12,6 @@ commands:
       final_in_march usage 5000000
       close_march --issuer Platform
       has_lines "$(kubectl finops statements --database default-000001)" \
-        'storage/ssd +0\.20$' 'api-calls .*4\.80$' 'database-storage .*3\.00$' 'TOTAL +8\.00$'
+        'storage/ssd .* 1488 .* 0\.20$' 'api-calls .*4\.80$' 'database-storage .*3\.00$' 'TOTAL +8\.00$'
       has_lines "$(kubectl finops export --database --period 2031-03)" '^,0\.200000,.*storage of catalogue/usage, class ssd.*default-000001.*/storage/ssd,.*x_Class'
       kubectl finops verify --database --strict

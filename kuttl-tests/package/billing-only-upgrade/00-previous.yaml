@@ -1,5 +1,5 @@
-# An upgrade from the last release without the catalog adds no kind, RBAC rule or
-# webhook, even if every kind is activated. Both revisions run the current binary.
+# An upgrade from the last release without the catalog adds only kinds, RBAC rules and
+# webhooks for billing, even if every kind is activated. Both revisions run the current binary.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep
 commands:

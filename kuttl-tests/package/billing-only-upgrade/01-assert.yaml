@@ -4,4 +4,11 @@ commands:
   - script: |
       set -e
       sh "$TEST_DIR/footprint.sh" v0.2.0 > "$LOGS/after"
-      diff "$LOGS/before" "$LOGS/after"
+      . "$ASSERTIONS"
+      has_lines "$(cat "$LOGS/after")" '/billingaccounts\.finops\.' '/custommeters\.finops\.' '/subscriptionsets\.finops\.' \
+        '^vcustommeter-v1alpha1\.kb\.io Fail ' '^vpricebook-v1alpha1\.kb\.io Ignore '
+      # Nothing changes but these additions, and the scope of the webhook for warnings.
+      added='(billingaccounts|custommeters|subscriptionsets)'
+      sed -E -e "/\/$added\.finops\.stakater\.com\$/d" -e '/^v(custommeter|pricebook)-v1alpha1\.kb\.io /d' \
+        -e "s#\"$added(/status)?\",##g" -e "s#,\"$added(/status)?\"##g" \
+        -e '/^warnings\.finops\./ { s/"costjobs",//; s/"scope":"\*"/"scope":"Namespaced"/; }' "$LOGS/after" | diff "$LOGS/before" -
