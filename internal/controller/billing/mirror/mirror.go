@@ -105,7 +105,7 @@ type Mirror struct {
 
 // New returns the mirror of a cluster. It does not query the database.
 func New(source Source, clusterID string, c clock.PassiveClock) *Mirror {
-	return &Mirror{source: source, clusterID: clusterID, clock: c, restores: map[string]Restore{}, lookups: map[string]lookup{}}
+	return &Mirror{source: source, clusterID: clusterID, clock: c, subscriptions: newRecords(), restores: map[string]Restore{}, lookups: map[string]lookup{}}
 }
 
 // Offering returns the newest recorded version of an Offering, if there is one.

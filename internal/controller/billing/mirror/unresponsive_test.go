@@ -2,6 +2,7 @@ package mirror_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -9,7 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
+	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
@@ -121,5 +124,20 @@ func lockSubscriptions(t *testing.T, pool *pgxpool.Pool) func() {
 		if _, err := conn.Exec(t.Context(), "COMMIT"); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// The controller can start during an outage, so that the cache has never been loaded.
+func TestCallsBeforeTheFirstLoad(t *testing.T) {
+	down := errors.New("the database is unavailable")
+	m := mirror.New(&source{err: down}, "default", clocktesting.NewFakePassiveClock(time.Time{}))
+	key := ref.Key{Namespace: "acme", Name: "web"}
+
+	if _, err := m.Adopt(t.Context(), postgres.RestoreCandidate{UID: subscriptionUID, Namespace: key.Namespace, Name: key.Name}); !errors.Is(err, down) {
+		t.Errorf("Adopt(...) = %v, want %v", err, down)
+	}
+	m.ForgetSubscription(subscriptionUID)
+	if members, providers := m.OpenMembers(t.Context(), key), m.Providers(subscriptionUID, key); len(members)+len(providers) > 0 {
+		t.Errorf("got the members %v and the providers %v, want none", members, providers)
 	}
 }
