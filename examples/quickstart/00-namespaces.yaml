@@ -3,6 +3,10 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: finops-operator-system
+  labels:
+    # As in the install manifests. Without these, kubectl apply would remove them.
+    pod-security.kubernetes.io/enforce: restricted
+    pod-security.kubernetes.io/enforce-version: latest
 ---
 apiVersion: v1
 kind: Namespace

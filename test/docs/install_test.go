@@ -42,6 +42,15 @@ func parseManifest(t *testing.T, manifest string) []*unstructured.Unstructured {
 	}
 }
 
+// kubectl apply removes the labels that an earlier apply set and the new manifest lacks.
+func TestQuickstartKeepsPodSecurity(t *testing.T) {
+	installed := parseManifest(t, read(t, "../cluster/install/access/00-namespace.yaml"))[0]
+	applied := parseManifest(t, read(t, "../examples/quickstart/00-namespaces.yaml"))[0]
+	if diff := cmp.Diff(installed.Object, applied.Object); diff != "" {
+		t.Errorf("the provider's namespace: -installed, +quickstart:\n%s", diff)
+	}
+}
+
 // objectKeys returns the set of "Kind namespace/name" keys.
 func objectKeys(objects []*unstructured.Unstructured) map[string]bool {
 	found := map[string]bool{}
