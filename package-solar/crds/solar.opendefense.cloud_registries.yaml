@@ -119,8 +119,9 @@ spec:
                     or trailing slash, such as platform/solar
                   rule: self.matches('^[a-z0-9]+(([._/]|__|-+)[a-z0-9]+)*$')
               scanInterval:
-                description: ScanInterval is the time between scans. Without it the
-                  registry is not scanned.
+                description: |-
+                  ScanInterval is the time between scans. Without it, only the scan-now annotation
+                  starts one.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:

@@ -91,7 +91,8 @@ spec:
                     per:
                       description: |-
                         Per is Hour, the default, or Month to divide the price by the hours of each calendar
-                        month. Omit it for a Counter.
+                        month. Month suits only unit-hours: a Gauge, a declared meter, or a Counter whose
+                        unit ends in Hours.
                       enum:
                       - Hour
                       - Month
@@ -205,7 +206,8 @@ spec:
                           per:
                             description: |-
                               Per is Hour, the default, or Month to divide the price by the hours of each calendar
-                              month. Omit it for a Counter.
+                              month. Month suits only unit-hours: a Gauge, a declared meter, or a Counter whose
+                              unit ends in Hours.
                             enum:
                             - Hour
                             - Month

@@ -78,7 +78,8 @@ type CustomRate struct {
 	Price Decimal `json:"price"`
 
 	// Per is Hour, the default, or Month to divide the price by the hours of each calendar
-	// month. Omit it for a Counter.
+	// month. Month suits only unit-hours: a Gauge, a declared meter, or a Counter whose
+	// unit ends in Hours.
 	// +optional
 	Per RatePeriod `json:"per,omitempty"`
 }

@@ -69,7 +69,8 @@ type RegistrySpec struct {
 	// +optional
 	WebhookPath string `json:"webhookPath,omitempty"`
 
-	// ScanInterval is the time between scans. Without it the registry is not scanned.
+	// ScanInterval is the time between scans. Without it, only the scan-now annotation
+	// starts one.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=64
