@@ -112,7 +112,7 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		for _, days := range wholeDays(p).Split(false) {
 			month := bill.MonthOf(days.From).From
 			q := cmp.Or(sampled[month], &sumQuery{days: days, usageOnly: true})
-			q.days, q.uids, sampled[month] = hull(q.days, days), append(q.uids, uid), q
+			q.days, q.uids, sampled[month] = q.days.Including(days), append(q.uids, uid), q
 		}
 	}
 	for _, q := range sampled {

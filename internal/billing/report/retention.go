@@ -107,7 +107,7 @@ func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest
 	last := bill.MonthOf(end).From
 	summed := s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{"months": starts, "uids": uids, "last_month": last, "hours": int(end.Sub(last).Hours())})
 	err = postgres.Each(ctx, s.Tx, summed, func(month *time.Time) error {
-		if days := wholeDays(overlap(gap, bill.MonthOf(*month))); days.From.Before(days.To) {
+		if days := wholeDays(gap.Within(bill.MonthOf(*month))); days.From.Before(days.To) {
 			rest, gap.From = append(rest, bill.Period{From: gap.From, To: days.From}), days.To
 		}
 		return nil

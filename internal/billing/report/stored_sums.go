@@ -57,27 +57,6 @@ func wholeDays(p bill.Period) bill.Period {
 	return days
 }
 
-func overlap(a, b bill.Period) bill.Period {
-	if b.From.After(a.From) {
-		a.From = b.From
-	}
-	if b.To.Before(a.To) {
-		a.To = b.To
-	}
-	return a
-}
-
-// hull returns the shortest period that contains both.
-func hull(a, b bill.Period) bill.Period {
-	if b.From.Before(a.From) {
-		a.From = b.From
-	}
-	if b.To.After(a.To) {
-		a.To = b.To
-	}
-	return a
-}
-
 // A sumQuery selects stored sums.
 type sumQuery struct {
 	days bill.Period // Whole days of one month.
@@ -132,7 +111,7 @@ func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partR
 		return err
 	}
 	for _, month := range months {
-		part := overlap(p, month)
+		part := p.Within(month)
 		days := wholeDays(part)
 		if r.origins != nil { // They follow from the rows.
 			days.From, days.To = part.To, part.To
@@ -153,11 +132,8 @@ func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partR
 
 // readHours reads the charge rows of p, day by day.
 func (r *entryReader) readHours(ctx context.Context, p bill.Period, each partReader) error {
-	for day := p.From.Truncate(dayLength); p.From.Before(p.To) && day.Before(p.To); day = day.Add(dayLength) {
-		err := each(func(visit entryVisitor) error {
-			return r.readRows(ctx, overlap(p, bill.Period{From: day, To: day.Add(dayLength)}), visit)
-		})
-		if err != nil {
+	for _, day := range p.Split(true) {
+		if err := each(func(visit entryVisitor) error { return r.readRows(ctx, day, visit) }); err != nil {
 			return err
 		}
 	}

@@ -111,6 +111,28 @@ func (p Period) Split(byDay bool) []Period {
 	return parts
 }
 
+// Within returns the part of p that lies in limits. If there is none, its To is not after its From.
+func (p Period) Within(limits Period) Period {
+	if limits.From.After(p.From) {
+		p.From = limits.From
+	}
+	if limits.To.Before(p.To) {
+		p.To = limits.To
+	}
+	return p
+}
+
+// Including returns the shortest period that contains both p and other.
+func (p Period) Including(other Period) Period {
+	if other.From.Before(p.From) {
+		p.From = other.From
+	}
+	if other.To.After(p.To) {
+		p.To = other.To
+	}
+	return p
+}
+
 // SameDays shortens two months that have begun to the complete days that both have at now. On
 // the first day of one, it keeps the complete hours, and at least one.
 func SameDays(a, b Period, now time.Time) (Period, Period) {

@@ -25,3 +25,27 @@ func TestSameDays(t *testing.T) {
 		})
 	}
 }
+
+func TestWithinAndIncluding(t *testing.T) {
+	cases := map[string]struct{ other, within, including string }{
+		"Inside":   {"2027-02-03", "2027-02-03", "2027-02"},
+		"Overlaps": {"2027-01-20..2027-02-10", "2027-02-01..2027-02-10", "2027-01-20..2027-02-28"},
+		"Apart":    {"2027-03-05", "", "2027-02-01..2027-03-05"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			february := MonthNamed("2027-02")
+			other, err := ParseRange(tc.other, february.From)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var within string
+			if p := other.Within(february); p.From.Before(p.To) {
+				within = p.Range()
+			}
+			if including := february.Including(other).Range(); within != tc.within || including != tc.including {
+				t.Errorf("got %q and %q, want %q and %q", within, including, tc.within, tc.including)
+			}
+		})
+	}
+}
