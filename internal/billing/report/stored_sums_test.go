@@ -93,6 +93,19 @@ func expectedEntries(charges map[string][]billingtest.Charge, q report.Query) ma
 	return want
 }
 
+// wantTotal checks the micros that Subscription "a" has in p, or the reason for refusing the bill.
+func wantTotal(t *testing.T, db *billingtest.DB, p bill.Period, want string) {
+	t.Helper()
+	sums, err := entries(t, db, report.Query{Period: p})
+	got := fmt.Sprint(int64(sums["a EUR"][0]))
+	if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
+		got, err = refusal.Blockers[0].Reason, nil
+	}
+	if got != want || err != nil {
+		t.Errorf("bill of %s: got %s, %v; want %s", p, got, err, want)
+	}
+}
+
 func TestSumsOutliveRetention(t *testing.T) {
 	const dropJanuary = "DROP TABLE subscription_charges_2027_01;"
 	for name, tc := range map[string]struct{ change, from, to, want string }{
@@ -111,18 +124,53 @@ func TestSumsOutliveRetention(t *testing.T) {
 			db.Watermark(s, billingtest.At("2027-02"))
 			db.Exec(tc.change)
 
-			sums, err := entries(t, db, report.Query{Period: bill.Period{From: billingtest.At(tc.from), To: billingtest.At(tc.to)}})
-			got := fmt.Sprint(int64(sums["a EUR"][0]))
-			if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
-				got, err = refusal.Blockers[0].Reason, nil
-			}
-			if got != tc.want || err != nil {
-				t.Errorf("got %s, %v; want %s", got, err, tc.want)
-			}
-			_, err = entries(t, db, report.Query{Period: billingtest.Period("2027-01"), By: []bill.Key{bill.ByWorkload}})
+			wantTotal(t, db, bill.Period{From: billingtest.At(tc.from), To: billingtest.At(tc.to)}, tc.want)
+			_, err := entries(t, db, report.Query{Period: billingtest.Period("2027-01"), By: []bill.Key{bill.ByWorkload}})
 			if _, refused := errors.AsType[*bill.RefusalError](err); !refused {
 				t.Errorf("by workload: got %v, want a refusal", err)
 			}
+		})
+	}
+}
+
+// The close bills no dropped charge, and would top up a minimum as if there were none.
+func TestSumsDoNotReplaceChargesThatTheCloseLacked(t *testing.T) {
+	db, january := billingtest.New(t), billingtest.Period("2027-01")
+	s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "a"})
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-10"), Micros: 800})
+	db.Watermark(s, billingtest.At("2027-02"))
+	db.Exec("DROP TABLE subscription_charges_2027_01")
+	wantTotal(t, db, january, "800")
+
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: january, Now: billingtest.At("2027-03"), Allow: statements.Waivable}); err != nil {
+		t.Fatal(err)
+	}
+	wantTotal(t, db, january, "DataDropped")
+}
+
+// January has only the sum of "a". It is incomplete if another Subscription paid a fee in it.
+func TestSumsOfLateChargesDoNotReplaceAMonth(t *testing.T) {
+	const fee = `{"priceMicros": 5, "period": "1h", "tickAlignment": "ActivatedAt"}`
+	for name, tc := range map[string]struct {
+		other billingtest.Subscription
+		want  string
+	}{
+		"Fee":          {billingtest.Subscription{Fee: fee}, "DataDropped"},
+		"EndedInMonth": {billingtest.Subscription{Fee: fee, DeactivatedAt: billingtest.At("2027-01-02")}, "DataDropped"},
+		"NoFee":        {billingtest.Subscription{}, "5"},
+		"StartedLater": {billingtest.Subscription{Fee: fee, ActivatedAt: billingtest.At("2027-02")}, "5"},
+		"EndedBefore":  {billingtest.Subscription{Fee: fee, ActivatedAt: billingtest.At("2026-12"), DeactivatedAt: billingtest.At("2027-01")}, "5"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			db := billingtest.New(t)
+			late := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "a", Fee: fee})
+			db.Charge(late, billingtest.Charge{Hour: billingtest.At("2027-01-10"), Micros: 5})
+			db.Watermark(late, billingtest.At("2027-02"))
+			tc.other.Namespace, tc.other.Name, tc.other.Offering = "acme", "other", "catalogue/other"
+			db.Watermark(db.Subscription(tc.other), billingtest.At("2027-02"))
+			db.Exec("DROP TABLE subscription_charges_2027_01")
+
+			wantTotal(t, db, billingtest.Period("2027-01"), tc.want)
 		})
 	}
 }
