@@ -26,6 +26,9 @@ SLOW_TESTS := TestConformance
 # `make lint` runs vet.
 TEST_FLAGS := -vet=off -timeout=30m
 
+# The later -timeout applies. One test compiles a release for every platform.
+SLOW_FLAGS := $(TEST_FLAGS) -timeout=90m -count=1 -run='^$(SLOW_TESTS)'
+
 # $(call each,WORDS,COMMAND) runs COMMAND with each word in $each, also after a failure.
 each = status=0; for each in $(1); do $(2) || status=1; done; exit $$status
 
@@ -166,11 +169,11 @@ conformance: ## Run the slow tests that make test skips (CORPUS=dir with the FOC
 conformance-go: harness
 	@$(HARNESS) tool flux >/dev/null # Building it during the tests would slow them all.
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
-		go test $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)' $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
+		go test $(SLOW_FLAGS) $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
 
 .PHONY: conformance-harness
 conformance-harness:
-	@$(call each,$$($(call slow_packages,cluster)),go test -C $$each $(TEST_FLAGS) -count=1 -run='^$(SLOW_TESTS)' .)
+	@$(call each,$$($(call slow_packages,cluster)),go test -C $$each $(SLOW_FLAGS) .)
 
 .PHONY: conformance-kuttl
 conformance-kuttl: harness

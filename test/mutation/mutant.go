@@ -14,6 +14,20 @@ import (
 	"strings"
 )
 
+// slowTests is the prefix of the tests that only `make conformance` runs. Some take
+// longer than the timeout of a mutant.
+const slowTests = "TestConformance"
+
+// goTest runs go test without the slow tests and returns its output.
+func goTest(ctx context.Context, args ...string) ([]byte, error) {
+	args = append([]string{"test", "-vet=off", "-skip=^" + slowTests}, args...)
+	out, err := exec.CommandContext(ctx, "go", args...).CombinedOutput() //nolint:gosec // The arguments come from the mutant table.
+	if err != nil {
+		return out, fmt.Errorf("go test: %w", err)
+	}
+	return out, nil
+}
+
 // A mutant is a text replacement that introduces one bug.
 type mutant struct {
 	name string // Describes the bug.
@@ -56,8 +70,8 @@ func checkBaseline(ctx context.Context, mutants []mutant) error {
 		packages["./"+m.pkg] = true
 	}
 	fmt.Fprintf(os.Stderr, "running baseline tests of %d packages for %d mutants\n", len(packages), len(mutants))
-	args := append([]string{"test"}, slices.Sorted(maps.Keys(packages))...)
-	if out, err := exec.CommandContext(ctx, "go", args...).CombinedOutput(); err != nil { //nolint:gosec // The arguments come from the mutant table.
+	args := append([]string{"-timeout=30m"}, slices.Sorted(maps.Keys(packages))...)
+	if out, err := goTest(ctx, args...); err != nil {
 		return fmt.Errorf("baseline tests failed: %w\n%s", err, out)
 	}
 	return nil
@@ -90,11 +104,11 @@ func runMutant(ctx context.Context, m mutant) (_ string, err error) {
 		return "", fmt.Errorf("cannot write the overlay: %w", err)
 	}
 
-	args := []string{"test", "-overlay=" + overlay, "-failfast", "-count=1", "-timeout=5m"}
+	args := []string{"-overlay=" + overlay, "-failfast", "-count=1", "-timeout=5m"}
 	if m.run != "" {
 		args = append(args, "-run="+m.run)
 	}
-	out, err := exec.CommandContext(ctx, "go", append(args, "./"+m.pkg)...).CombinedOutput() //nolint:gosec // The arguments come from the mutant table.
+	out, err := goTest(ctx, append(args, "./"+m.pkg)...)
 	if err == nil {
 		return "", nil
 	}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -35,7 +36,7 @@ func TestMutants(t *testing.T) {
 
 var testFuncPattern = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
-// testNames returns the names of the test functions in dir.
+// testNames returns the names of the test functions in dir that can detect a mutant.
 func testNames(t *testing.T, dir string) []string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*_test.go"))
@@ -49,7 +50,9 @@ func testNames(t *testing.T, dir string) []string {
 			t.Fatal(err)
 		}
 		for _, m := range testFuncPattern.FindAllStringSubmatch(string(text), -1) {
-			names = append(names, m[1])
+			if !strings.HasPrefix(m[1], slowTests) {
+				names = append(names, m[1])
+			}
 		}
 	}
 	return names

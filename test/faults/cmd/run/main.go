@@ -23,7 +23,7 @@ func main() {
 	status := 0
 	for _, dir := range slices.Sorted(maps.Keys(names)) {
 		run := "-run=^(" + strings.Join(names[dir], "|") + ")$"
-		args := slices.Concat([]string{"test", "-vet=off", "-count=1", "-timeout=30m", "./" + dir, run}, faults.Flags[dir], os.Args[1:])
+		args := slices.Concat([]string{"test", "-vet=off", "-count=1", "-timeout=90m", "./" + dir, run}, faults.Flags[dir], os.Args[1:])
 		fmt.Println("go", strings.Join(args, " "))
 		cmd := exec.CommandContext(context.Background(), "go", args...) //nolint:gosec // The developer supplies the arguments.
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
