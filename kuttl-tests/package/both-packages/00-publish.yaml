@@ -28,6 +28,11 @@ commands:
       spec: {renderRegistryRef: {name: local}}
       ---
       apiVersion: solar.opendefense.cloud/v1alpha1
+      kind: RegistryBinding
+      metadata: {name: edge}
+      spec: {registryRef: {name: local}, targetRef: {name: edge}}
+      ---
+      apiVersion: solar.opendefense.cloud/v1alpha1
       kind: Release
       metadata: {name: shop}
       spec: {componentVersionRef: {name: example-com-shop-1-0-0-a7114de4}}

@@ -5,7 +5,7 @@ kind: TestStep
 commands:
   - script: |
       set -e
-      for kind in profiles releasebindings releases targets rendertasks registries componentversions components; do
+      for kind in profiles releasebindings releases targets rendertasks registrybindings registries componentversions components; do
         kubectl delete "$kind.solar.opendefense.cloud" --all --all-namespaces
       done
       kubectl delete -k "$EXAMPLES/crossplane/catalog"
