@@ -55,6 +55,8 @@ func dryRunCreate(t *testing.T, c client.Client, o *unstructured.Unstructured) e
 		if err := c.Create(t.Context(), ns); err != nil && !kerrors.IsAlreadyExists(err) {
 			return fmt.Errorf("cannot create namespace %q: %w", name, err)
 		}
+	} else {
+		c = client.NewNamespacedClient(c, "default") // As kubectl does.
 	}
 	return c.Create(t.Context(), o, client.DryRunAll, client.FieldValidation("Strict"))
 }
