@@ -39,6 +39,8 @@ func (f *fixture) pulledChart(release *unstructured.Unstructured, generation int
 	})
 	source := object("OCIRepository", release.GetNamespace(), f.field(release, "spec/chartRef/name"))
 	catalogapitest.WaitCondition(f.t, f.client, source, "Ready", "True", "")
+	// Flux patches the conditions before the rest of the status.
+	f.waitField(source, "status/artifact/revision", f.field(source, "spec/ref/digest"))
 	return f.field(source, "spec/url") + "@" + f.field(source, "spec/ref/digest"), f.field(source, "status/artifact/url")
 }
 
