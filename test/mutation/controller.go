@@ -189,7 +189,7 @@ func controllerMutants() []mutant {
 			file: "internal/kube/conflict.go",
 			old:  "\t_ = retry.RetryOnConflict(retry.DefaultRetry, func() error { //nolint:forbidigo // This is the safe wrapper.\n\t\tlast = change()\n\t\treturn last\n\t})\n\treturn last\n",
 			new:  "\treturn retry.RetryOnConflict(retry.DefaultRetry, func() error {\n\t\tlast = change()\n\t\treturn last\n\t})\n",
-			pkg:  convertDir,
+			pkg:  "internal/kube",
 		},
 		{
 			name: "controllers start before discovery lists their kinds",

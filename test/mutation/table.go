@@ -10,7 +10,6 @@ const (
 	controllerDir   = "internal/controller/billing"
 	subscriptionDir = "internal/controller/billing/subscription"
 	reconcilerDir   = "internal/controller/reconciler"
-	convertDir      = "internal/billing/objects"
 	chargeDir       = "internal/core/billing/charge"
 	collectionDir   = "internal/core/billing/collection"
 	electionDir     = "internal/core/billing/election"

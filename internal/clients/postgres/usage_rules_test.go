@@ -46,6 +46,7 @@ func TestUsageNameMatching(t *testing.T) {
 		{"cronjob", "CronJob", "backup", "job", "backup", "backup-29992920-k2x7p", true, true},
 		{"numbered-cronjob", "CronJob", "backup", "job", "backup-2", "backup-2-29992920-m4q9z", true, false},
 		{"numbered-job", "CronJob", "backup", "job", "backup-2", "backup-2-m4q9z", true, false},
+		{"other-cronjob", "CronJob", "backup", "job", "backup-eu", "backup-eu-29992920-m4q9z", false, false},
 		{"dated-cronjob", "CronJob", "backup", "job", "backup-20270110", "backup-20270110-29992920-m4q9z", true, false},
 		{"8-digits", "CronJob", "backup", "job", "backup-29992920", "backup-29992920-k2x7p", true, true},
 		{"9-digits", "CronJob", "backup", "job", "backup-299929200", "backup-299929200-k2x7p", true, false},
