@@ -93,7 +93,7 @@ func (d Database) Explain(ctx context.Context, q explain.Request) (explain.Repor
 // ExplainAccount shows how a month of d.Account is settled.
 func (d Database) ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error) {
 	return read(ctx, d, func(s *report.Snapshot) (explain.Account, error) {
-		return explain.BuildAccount(ctx, s, d.Account, month)
+		return explain.BuildAccount(ctx, s, d.Account, month, d.Now)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -56,12 +57,12 @@ type Step struct {
 func (s *Step) Source() string { return string(meter.Name(s.Meter).WithClass(s.Class)) }
 
 // BuildAccount returns the errors of [report.Snapshot.SettleAccount].
-func BuildAccount(ctx context.Context, s *report.Snapshot, name string, month bill.Period) (Account, error) {
-	settled, err := s.SettleAccount(ctx, name, month)
+func BuildAccount(ctx context.Context, s *report.Snapshot, name string, month bill.Period, now time.Time) (Account, error) {
+	settled, err := s.SettleAccount(ctx, name, month, now)
 	if err != nil {
 		return Account{}, err
 	}
-	billed, err := s.GroupedBill(ctx, report.Query{Period: month, Account: name})
+	billed, err := s.GroupedBill(ctx, report.Query{Period: month, Account: name, Now: now})
 	if err != nil {
 		return Account{}, err
 	}

@@ -78,7 +78,7 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 func (s *Snapshot) sumAccounts(
 	ctx context.Context, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
 ) (*entryReader, error) {
-	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}}, nil)
+	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: month.From}, nil)
 	if err != nil {
 		return nil, err
 	}

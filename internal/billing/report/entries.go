@@ -31,7 +31,10 @@ type Query struct {
 	// Accrued counts each fee over the time that it pays for, and the amounts of a whole month
 	// over its hours, both until Now. See package accrual and CheckAccrued.
 	Accrued bool
-	Now     time.Time
+
+	// Now also limits the accounts' minimums to the months that have begun. Only a query
+	// of one such month may leave it zero.
+	Now time.Time
 
 	ChargesOnly bool // Leaves out the adjustments and estimates.
 }
@@ -50,7 +53,7 @@ func (q Query) CheckForecast(now time.Time) error {
 	case !q.Forecast:
 		return nil
 	case !q.Period.IsMonth() || !q.Period.From.Equal(month.From):
-		return bill.Invalidf("only the current month, %s, has a forecast: leave out the period", month)
+		return bill.Invalidf("only the current month, %s, has a forecast: select no other period or number of months", month)
 	case q.FinalOnly:
 		return bill.Invalidf("a forecast covers charges that are not final: leave out final-only")
 	case bill.ByOrigin(q.By):

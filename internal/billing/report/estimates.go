@@ -145,7 +145,19 @@ func (r *entryReader) attachContracts(ctx context.Context, months []settlement.M
 	}
 	r.estimate.charges = charges
 	months, _, err = r.contracts.Attach(ctx, months, MonthQuery{Period: month, Charges: charges, UIDs: uids})
+	if now := r.query.Now; err == nil && !now.IsZero() && month.From.After(now) {
+		future := months[len(months)-1].Contract
+		future.Accounts = withoutMinimums(future.Accounts)
+	}
 	return months, err
+}
+
+func withoutMinimums(accounts []contract.Account) []contract.Account {
+	accounts = slices.Clone(accounts)
+	for i := range accounts {
+		accounts[i].Minimum = nil
+	}
+	return accounts
 }
 
 // monthsToEstimate returns the open months of the bill that may have anything to settle, and
@@ -167,8 +179,14 @@ func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.
 	if len(all) > 0 && !first.Before(span.From) {
 		months = append(months, bill.MonthOf(first))
 	}
-	if p.IsMonth() { // A minimum needs no charges.
+	if p.IsMonth() {
 		months = append(months, p)
+	}
+	begun := slices.MinFunc([]time.Time{span.To, bill.MonthOf(r.query.Now).To}, time.Time.Compare)
+	for _, start := range r.contracts.MinimumMonths(begun) {
+		if !start.Before(span.From) {
+			months = append(months, bill.MonthOf(start))
+		}
 	}
 	slices.SortFunc(months, func(a, b bill.Period) int { return a.From.Compare(b.From) })
 	return slices.CompactFunc(months, func(a, b bill.Period) bool { return a.From.Equal(b.From) }), err

@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -30,7 +31,7 @@ type MonthSettlement struct {
 
 // SettleAccount returns the lines and pools of a BillingAccount. It returns the errors of
 // Account and RequireBilled.
-func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Period) (MonthSettlement, error) {
+func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Period, now time.Time) (MonthSettlement, error) {
 	if !s.Scope.All() {
 		return MonthSettlement{}, bill.Invalidf("an account has all of its namespaces: select no namespaces with it")
 	}
@@ -41,7 +42,7 @@ func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Pe
 	if err != nil {
 		return MonthSettlement{}, err
 	}
-	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}}, nil)
+	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: now}, nil)
 	if err == nil {
 		err = r.selectMembers(ctx, account.UID, month)
 	}

@@ -72,11 +72,22 @@ TOTAL 30.00 EUR`)
 	checkJanuary("estimated")
 	// February has no charges, and January has used up the credit.
 	check(0, "bill --account acme --forecast", "(account acme) shortfall 150.00 EUR 150.00 EUR", "!globex")
+	// A minimum counts once its month has begun, whichever period contains the month.
+	checkMinimums := func() {
+		t.Helper()
+		check(0, "bill --account acme --period 2026-12..9000-12", "TOTAL 180.00 EUR")
+		check(0, "bill -A --period 2027-02..2027-04 --by month", "2027-02 open 150.00 EUR\n2027-03 no charges -\n2027-04 no charges -\n")
+		check(0, "bill --account acme --period 2027-03", "!shortfall")
+		check(0, "explain --account acme 2027-03", "!shortfall", "!The bill for")
+		check(0, "diff --account acme 2027-02 2027-03 --by account", "acme 150.00 EUR - -150.00 EUR")
+	}
+	checkMinimums()
 
 	runPlugin(t, db.DSN, "close", "--period=2027-01", "--allow=HoursMissing,ChargesNotFinal").wantCode(t, 0)
 	acme.Terms = strings.Replace(acme.Terms, `"10"`, `"50"`, 1)
 	db.Account(acme)
 	checkJanuary("that its close stored")
+	checkMinimums()
 	check(0, "bill --account acme --months 2", "2027-01 closed 30.00 EUR\n2027-02 open 150.00 EUR\n", "!The period is closed")
 	check(0, "bill --account acme --period 2027-01", "The period is closed")
 	check(0, "statements --account acme", "account acme 8 30.00 EUR", "!globex")
