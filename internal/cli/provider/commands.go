@@ -142,11 +142,13 @@ func commandFlags(name, text string) *flag.FlagSet {
 func parseCommand(set *flag.FlagSet, args []string, least, most int, stdout, stderr io.Writer) (int, bool) {
 	err := set.Parse(args)
 	if err == nil && (set.NArg() < least || set.NArg() > most) {
-		want := fmt.Sprintf("%d", least)
+		want := fmt.Sprintf("%d arguments", least)
 		if most > least {
-			want += fmt.Sprintf(" to %d", most)
+			want = fmt.Sprintf("%d to %d arguments", least, most)
+		} else if least == 1 {
+			want = "1 argument"
 		}
-		err = fmt.Errorf("%s takes %s arguments after its flags, got %d: %s", set.Name(), want, set.NArg(), synopsis(set))
+		err = fmt.Errorf("%s takes %s after its flags, got %d: %s", set.Name(), want, set.NArg(), synopsis(set))
 	}
 	switch {
 	case errors.Is(err, flag.ErrHelp):
