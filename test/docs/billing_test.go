@@ -15,6 +15,7 @@ import (
 // case bills the span from..to and expects figure on the page. A tick is one fee
 // period.
 func TestFeeExamples(t *testing.T) {
+	inManual(t)
 	page := read(t, "concepts/charges.md")
 	cases := map[string]struct {
 		reason    string
@@ -66,6 +67,7 @@ func TestFeeExamples(t *testing.T) {
 
 // TestExplainExamples checks that the guide quotes the golden files of explain.
 func TestExplainExamples(t *testing.T) {
+	inManual(t)
 	guide := read(t, "guides/verify.md")
 	for _, name := range []string{"month", "usage-hour", "fee-hour"} {
 		golden, err := os.ReadFile("../internal/billing/audit/testdata/explain-" + name + ".txt")
@@ -80,6 +82,7 @@ func TestExplainExamples(t *testing.T) {
 
 // TestFirstBoundaries recomputes the tick boundaries on the billing page.
 func TestFirstBoundaries(t *testing.T) {
+	inManual(t)
 	page := read(t, "concepts/charges.md")
 	cases := map[string]struct {
 		alignment tick.Alignment

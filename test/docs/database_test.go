@@ -14,6 +14,7 @@ import (
 // TestDatabasePageIsComplete checks that the reference names every table and
 // column. The minimum counts in this file catch a search that finds nothing.
 func TestDatabasePageIsComplete(t *testing.T) {
+	inManual(t)
 	page := read(t, "reference/database.md")
 	db := pgtest.Database(t)
 	rows, err := db.Pool.Query(t.Context(), `
@@ -47,6 +48,7 @@ func TestDatabasePageIsComplete(t *testing.T) {
 
 // TestQueriesRun executes every SQL block against the current schema.
 func TestQueriesRun(t *testing.T) {
+	inManual(t)
 	db := pgtest.Database(t)
 	ran := 0
 	for _, page := range pages(t) {

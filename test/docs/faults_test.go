@@ -15,6 +15,7 @@ import (
 
 // TestFaults checks that the page lists exactly the tests of `make faults`.
 func TestFaults(t *testing.T) {
+	inManual(t)
 	documented := regexp.MustCompile(`[\w/-]+: Test\w+`).FindAllString(read(t, "design/faults.md"), -1)
 	if len(documented) == 0 {
 		t.Fatal("design/faults.md lists no test")
@@ -27,6 +28,7 @@ func TestFaults(t *testing.T) {
 
 // go test -run silently ignores a name that matches no test.
 func TestFaultTestsExist(t *testing.T) {
+	inManual(t)
 	source := testSourceByDir(t)
 	for _, test := range faults.Tests {
 		if dir, name, _ := strings.Cut(test, ": "); !strings.Contains(source[dir], "\nfunc "+name+"(") {

@@ -15,6 +15,7 @@ var pagePath = regexp.MustCompile(`\bdocs/([\w/-]+\.md)(?:#([\w-]+))?`)
 // TestLinksToTheManual checks the pages that comments, messages, manifests and the
 // READMEs of other directories refer to.
 func TestLinksToTheManual(t *testing.T) {
+	inManual(t)
 	extensions := []string{"", ".go", ".md", ".sh", ".tpl", ".ts", ".txt", ".yaml"}
 	checked := 0
 	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {

@@ -44,6 +44,7 @@ func parseManifest(t *testing.T, manifest string) []*unstructured.Unstructured {
 
 // kubectl apply removes the labels that an earlier apply set and the new manifest lacks.
 func TestQuickstartKeepsPodSecurity(t *testing.T) {
+	inManual(t)
 	installed := parseManifest(t, read(t, "../cluster/install/access/00-namespace.yaml"))[0]
 	applied := parseManifest(t, read(t, "../examples/quickstart/00-namespaces.yaml"))[0]
 	if diff := cmp.Diff(installed.Object, applied.Object); diff != "" {
@@ -62,6 +63,7 @@ func objectKeys(objects []*unstructured.Unstructured) map[string]bool {
 
 // TestInstall checks each installation method of the guide against a real API server.
 func TestInstall(t *testing.T) {
+	inManual(t)
 	kubectl := apitest.Kubectl(t)
 	c := apitest.Client(t)
 	for _, name := range []string{"finops-operator-system", "opencost"} { // A dry run does not create namespaces.

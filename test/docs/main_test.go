@@ -12,12 +12,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
 
-func TestMain(m *testing.M) {
-	// Paths in these tests are relative to the manual, like its links.
-	if err := os.Chdir("../../docs"); err != nil {
-		panic(err)
-	}
-	os.Exit(apitest.Main(m))
+func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
+
+// inManual makes a test's paths relative to the manual, like its links. Go's test cache would
+// miss a change of directory in TestMain, and so reuse results after a page has changed.
+func inManual(t *testing.T) {
+	t.Helper()
+	t.Chdir("../../docs")
 }
 
 // pages returns the paths of all pages, relative to docs/.
@@ -85,6 +86,7 @@ func anchors(text string) map[string]bool {
 }
 
 func TestLinks(t *testing.T) {
+	inManual(t)
 	for _, page := range pages(t) {
 		for _, l := range link.FindAllStringSubmatch(codeSpan.ReplaceAllString(read(t, page), ""), -1) {
 			target, anchor, _ := strings.Cut(l[1], "#")

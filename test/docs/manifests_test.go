@@ -18,6 +18,7 @@ import (
 // TestManifests validates every yaml block on a real API server, rejecting
 // unknown fields.
 func TestManifests(t *testing.T) {
+	inManual(t)
 	c := catalogapitest.Client(t)
 	sent := 0
 	for _, page := range pages(t) {

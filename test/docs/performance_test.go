@@ -16,6 +16,7 @@ import (
 // TestPerformance checks that the page, its chart and the sizing table were generated
 // from performance.json. Without that file, they must have no figures.
 func TestPerformance(t *testing.T) {
+	inManual(t)
 	report := &bench.Report{}
 	data, err := os.ReadFile("performance.json")
 	if err == nil {
@@ -50,6 +51,7 @@ func TestPerformance(t *testing.T) {
 }
 
 func TestPerformanceIsShort(t *testing.T) {
+	inManual(t)
 	const limit = 1500
 	words := 0
 	for field := range strings.FieldsSeq(read(t, "performance.md")) {

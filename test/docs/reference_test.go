@@ -91,6 +91,7 @@ func undocumented(page string, words []string) []string {
 // TestConditions checks that every condition type and reason in the source is
 // documented. The minimum counts in this file catch a search that finds nothing.
 func TestConditions(t *testing.T) {
+	inManual(t)
 	page := read(t, "reference/conditions.md")
 	api := parseSources(t, "../apis/finops")
 	for _, prefix := range []string{"Reason", "Type"} {
@@ -114,6 +115,7 @@ func TestConditions(t *testing.T) {
 }
 
 func TestWarningsAreDocumented(t *testing.T) {
+	inManual(t)
 	reasons := constants(parseSources(t, "../internal/core/billing/warning"), "Reason")
 	if len(reasons) == 0 {
 		t.Fatal("found no reasons")
@@ -125,6 +127,7 @@ func TestWarningsAreDocumented(t *testing.T) {
 
 // TestCatalogNames checks that the catalog's conditions and events are documented.
 func TestCatalogNames(t *testing.T) {
+	inManual(t)
 	files := parseSources(t, "../apis/solar", "../internal/controller/catalog")
 	var names []string
 	for _, prefix := range []string{"Type", "Reason", "reason", "event"} {
@@ -141,6 +144,7 @@ func TestCatalogNames(t *testing.T) {
 // TestVariables checks that the provider's variables.txt, from which the page is
 // generated, has every variable that the code reads.
 func TestVariables(t *testing.T) {
+	inManual(t)
 	page := read(t, "reference/configuration.md")
 	pattern := regexp.MustCompile(`^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$`)
 	used := stringLiterals(parseSources(t, "../internal/cli/provider", "../internal/billing/jobs", "../internal/billing/audit", "../internal/billing/objects/legacyref", "../internal/billing/config"), pattern)

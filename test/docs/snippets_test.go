@@ -11,6 +11,7 @@ import (
 // TestSnippets checks the syntax of yml blocks. Pages use that tag for YAML
 // that the test API server cannot validate, such as CI and kuttl files.
 func TestSnippets(t *testing.T) {
+	inManual(t)
 	checked := 0
 	for _, page := range pages(t) {
 		for _, block := range codeBlocks(t, page, "yml") {
@@ -36,6 +37,7 @@ var (
 
 // TestMakeTargets checks that every documented make target exists.
 func TestMakeTargets(t *testing.T) {
+	inManual(t)
 	targets := map[string]bool{}
 	for _, m := range makeTarget.FindAllStringSubmatch(read(t, "../Makefile"), -1) {
 		targets[m[1]] = true

@@ -16,6 +16,7 @@ import (
 // TestUsageExamples recomputes the usage table on the billing page. Rates are in
 // micros (millionths of the currency) per unit.
 func TestUsageExamples(t *testing.T) {
+	inManual(t)
 	page := read(t, "concepts/charges.md")
 	hour := time.Date(2026, time.April, 1, 10, 0, 0, 0, time.UTC)
 	minute := func(n int) time.Time { return hour.Add(time.Duration(n) * time.Minute) }
@@ -95,6 +96,7 @@ func TestUsageExamples(t *testing.T) {
 // TestClosingTickExamples recomputes the guide's charges, in micros, for the last
 // fee period (closing tick) of a deleted Subscription.
 func TestClosingTickExamples(t *testing.T) {
+	inManual(t)
 	guide := read(t, "concepts/charges.md")
 	at := func(text string) time.Time {
 		when, err := time.Parse(time.RFC3339, text)

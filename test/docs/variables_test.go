@@ -41,6 +41,7 @@ var readers = map[string]settingsReader{
 // configuration reference. A collector reads a variable if a bogus value changes
 // its parsed settings, and a default is right if setting it changes nothing.
 func TestCollectorVariables(t *testing.T) {
+	inManual(t)
 	page := read(t, "reference/configuration.md")
 	_, table, found := strings.Cut(page, "\n## Collector variables\n")
 	if !found {
