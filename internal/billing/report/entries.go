@@ -32,8 +32,8 @@ type Query struct {
 	// over its hours, both until Now. See package accrual and CheckAccrued.
 	Accrued bool
 
-	// Now also limits the accounts' minimums to the months that have begun. Only a query
-	// of one such month may leave it zero.
+	// Now also limits the accounts' minimums to the months that have begun. Without it, the
+	// estimated shortfalls and prepaid credits can be wrong.
 	Now time.Time
 
 	ChargesOnly bool // Leaves out the adjustments and estimates.

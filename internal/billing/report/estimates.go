@@ -175,7 +175,7 @@ func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.
 	if first.After(p.From) || r.withAccounts && r.contracts != nil && slices.ContainsFunc(r.contracts.accounts, hasCredits) {
 		span.From = first
 	}
-	months, err := r.snapshot.chargedMonths(ctx, span)
+	months, err := r.snapshot.bookedMonths(ctx, span)
 	if len(all) > 0 && !first.Before(span.From) {
 		months = append(months, bill.MonthOf(first))
 	}
@@ -192,9 +192,18 @@ func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.
 	return slices.CompactFunc(months, func(a, b bill.Period) bool { return a.From.Equal(b.From) }), err
 }
 
-// chargedMonths returns the months from the first to the last charge in p.
-func (s *Snapshot) chargedMonths(ctx context.Context, p bill.Period) (months []bill.Period, err error) {
-	span, err := postgres.One[bill.Period](ctx, s.Tx, s.Query("the months with charges", sqlFile("charged_span"), pgx.NamedArgs{"from": p.From, "to": p.To}))
+// bookedMonths returns the months from the first to the last charge in p, and those that bill
+// an adjustment. A month can be listed twice.
+func (s *Snapshot) bookedMonths(ctx context.Context, p bill.Period) (months []bill.Period, err error) {
+	type row struct {
+		bill.Period
+
+		Adjusted []time.Time
+	}
+	span, err := postgres.One[row](ctx, s.Tx, s.Query("the months with charges", sqlFile("booked_months"), pgx.NamedArgs{"from": p.From, "to": p.To}))
+	for _, start := range span.Adjusted {
+		months = append(months, bill.MonthOf(start))
+	}
 	for month := bill.MonthOf(span.From); !span.From.IsZero() && !month.From.After(span.To); month = bill.MonthOf(month.To) {
 		months = append(months, month)
 	}

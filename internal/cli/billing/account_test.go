@@ -125,6 +125,18 @@ func TestExplainAccountSettlesAgain(t *testing.T) {
 	wantSteps("idle,cpuHour,,,EUR,2.000000,10.000000,,,,,\ndiscount,,,deal,EUR,-1.000000,9.000000,10,10.000000,,,\n")
 }
 
+// January draws 9.00 of the credit. February's correction is 45.00 after the discount, and draws the other 21.00.
+func TestBillSettlesMonthWithOnlyACorrection(t *testing.T) {
+	db := billingtest.New(t)
+	db.Account(billingtest.Account{Name: "acme", Terms: `"discounts": [{"id": "deal", "percent": "10"}], "credits": [{"id": "trial", "amount": "30", "currency": "EUR"}]`})
+	s := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "web", NamespaceLabels: billingtest.Tenant("acme")})
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-10"), Micros: 10e6})
+	runPlugin(t, db.DSN, strings.Fields("adjust --id x --subscription acme/web --period 2027-02 --kind correction --amount=50 --currency EUR --reason test")...).wantCode(t, 0)
+	for _, period := range []string{"2027-02", "2027-01..2027-04"} {
+		wantText(t, "2027-02,EUR,24.000000", runPlugin(t, db.DSN, "bill", "--account=acme", "--by=month", "-ocsv", "--period", period).wantCode(t, 0).stdout)
+	}
+}
+
 func TestCustomersAndExpiringCredit(t *testing.T) {
 	db := billingtest.New(t)
 	db.Account(billingtest.Account{Name: "acme", Terms: `"billTo": {"name": "Acme GmbH"}, "budget": {"amount": "5", "currency": "EUR"},
