@@ -219,7 +219,8 @@ func (c *Crossplane) initialize(ctx context.Context) error {
 }
 
 func (c *Crossplane) startCore(ctx context.Context) error {
-	certificates, cache := c.file("tls-client"), c.file("xpkg-cache")
+	certificates := c.file("tls-client")
+	cache := c.file("xpkg-cache")
 	for _, dir := range []string{certificates, cache} { // Without the cache directory, packages fail with a closed-pipe error.
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			return fmt.Errorf("cannot create a directory for core: %w", err)

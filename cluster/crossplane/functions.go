@@ -155,9 +155,11 @@ func (f *Functions) Switch(name string, on bool) error {
 		return nil
 	}
 	o := f.crossplane.options
-	program, address := f.programs[name], FunctionAddresses()[name]
+	program := f.programs[name]
+	address := FunctionAddresses()[name]
 	if binary, ok := o.FunctionBinaries[name]; ok {
-		program, address = binary, o.binaryAddresses()[name]
+		program = binary
+		address = o.binaryAddresses()[name]
 	}
 	if program == "" || address == "" {
 		return fmt.Errorf("unknown function %q", name)

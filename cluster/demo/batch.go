@@ -57,7 +57,8 @@ func (d *demo) checkBatch(ctx context.Context, hour time.Time) error {
 			coreHours.Sub(coreHours, amount(a.CPUCoreUsageAverage))
 		}
 	}
-	pod, used := measured[at], batchCores*batchMinutes/60
+	pod := measured[at]
+	used := batchCores * batchMinutes / 60
 	billed, _ := coreHours.Float64()
 
 	d.blank()

@@ -149,7 +149,8 @@ func unitPrice(m meter, book priceBook) (*big.Rat, error) {
 // quantity returns the container's usage in the meter's unit, for the part of the
 // hour in which the Subscription was active.
 func quantity(meterName string, a allocation, s subscription, hour time.Time) (*big.Rat, error) {
-	start, end := later(a.Start, hour), earlier(a.End, hour.Add(time.Hour))
+	start := later(a.Start, hour)
+	end := earlier(a.End, hour.Add(time.Hour))
 	ran := seconds(start, end)
 	start = later(start, s.Status.ActivatedAt)
 	if !s.Status.DeactivatedAt.IsZero() {
@@ -159,7 +160,8 @@ func quantity(meterName string, a allocation, s subscription, hour time.Time) (*
 	if billable == 0 {
 		return new(big.Rat), nil
 	}
-	hours, share := big.NewRat(billable, 3600), big.NewRat(billable, ran)
+	hours := big.NewRat(billable, 3600)
+	share := big.NewRat(billable, ran)
 	switch meterName {
 	case cpuMeter:
 		// Prometheus averages over the whole hour, so the value is already in core-hours.

@@ -65,7 +65,8 @@ func (d *demo) checkStatements(ctx context.Context, charges map[key]int64) error
 	if len(statements) != tenants {
 		return fmt.Errorf("the close issued %d statements, want %d; see the log of %s", len(statements), tenants, closeJob)
 	}
-	got, want := statements[0], expectedTotal(charges, d.month)
+	got := statements[0]
+	want := expectedTotal(charges, d.month)
 	if got.Account != tenant || got.Micros != want {
 		return fmt.Errorf("statement %s bills %q %d micros, want %q and %d", got.Number, got.Account, got.Micros, tenant, want)
 	}

@@ -63,7 +63,8 @@ func (w *web) handler(prefix string) http.Handler {
 	proxy := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		w.mu.RLock()
 		defer w.mu.RUnlock()
-		r.Out.URL.Scheme, r.Out.URL.Host = w.target.Scheme, w.target.Host
+		r.Out.URL.Scheme = w.target.Scheme
+		r.Out.URL.Host = w.target.Host
 		if rest, ok := strings.CutPrefix(r.In.URL.Path, prefix); ok {
 			r.Out.URL.Path = w.target.Path + rest
 		}

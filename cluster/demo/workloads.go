@@ -79,7 +79,8 @@ func containers(since time.Duration) []replay.Container {
 	if since < 0 {
 		return nil
 	}
-	days, hour := int(since/day), int(since%day/time.Hour)
+	days := int(since / day)
+	hour := int(since % day / time.Hour)
 	running := unbilled.containers(days, hour)
 	for _, c := range customers {
 		for _, p := range c.Plans {

@@ -122,8 +122,10 @@ func newJob(cronJob object, prefix string, hour time.Time, offset time.Duration)
 	env = slices.DeleteFunc(env, func(v any) bool { return name(v) == scheduledTimestampEnv })
 	loader["env"] = append(env, object{"name": scheduledTimestampEnv, "value": hour.UTC().Format(time.RFC3339)})
 
-	owner, metadata := nestedObject(cronJob, "metadata"), nestedObject(template, "metadata")
-	metadata["generateName"], metadata["namespace"] = prefix, owner["namespace"]
+	owner := nestedObject(cronJob, "metadata")
+	metadata := nestedObject(template, "metadata")
+	metadata["generateName"] = prefix
+	metadata["namespace"] = owner["namespace"]
 	metadata["ownerReferences"] = []object{{
 		"apiVersion": "batch/v1", "kind": "CronJob", "name": owner["name"], "uid": owner["uid"], "controller": true,
 	}}

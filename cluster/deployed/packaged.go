@@ -95,7 +95,8 @@ func (p *Packaged) apply(ctx context.Context) error {
 		args = append(args, a)
 	}
 	env, _ := controller["env"].([]any)
-	controller["args"], controller["env"] = args, p.environment().mergeEnv(env)
+	controller["args"] = args
+	controller["env"] = p.environment().mergeEnv(env)
 	file := filepath.Join(p.Dir, "runtime.json")
 	if err := writeJSON(file, runtime); err != nil {
 		return err
@@ -133,7 +134,9 @@ func (p *Packaged) checkRollout(ctx context.Context) error {
 	if err := p.Kubectl.Get(ctx, &deployment, "deployment", revision, "-n", packageNamespace); err != nil {
 		return err
 	}
-	if got, want := deployment.Spec.Template.Metadata.Annotations[revisionAnnotation], strconv.Itoa(p.changes); got != want {
+	got := deployment.Spec.Template.Metadata.Annotations[revisionAnnotation]
+	want := strconv.Itoa(p.changes)
+	if got != want {
 		return fmt.Errorf("the Deployment of revision %s has configuration %q, want %q", revision, got, want)
 	}
 	if s := deployment.Status; s.ObservedGeneration < deployment.Metadata.Generation || s.Replicas != 1 || s.UpdatedReplicas != 1 || s.AvailableReplicas != 1 {

@@ -90,7 +90,8 @@ func (r *run) choose() ([]testCase, error) {
 		}
 		switch {
 		case canRun(r.On, fix) && (requested || runsByDefault(r.On, s, fix)):
-			chosen, ranks[s] = append(chosen, s), startRank(s, fix)
+			chosen = append(chosen, s)
+			ranks[s] = startRank(s, fix)
 		case r.On == OnNamed && fix.ExclusiveReason != "":
 			_, _ = fmt.Fprintf(&left, "\n  %s: %s", s, fix.ExclusiveReason)
 		case r.On == OnNamed && fix.Prometheus:

@@ -22,7 +22,8 @@ func (r *run) reexecIsolated(ctx context.Context, s testCase, fix fixture, dir s
 	if err != nil {
 		return err
 	}
-	cmd.Stdout, cmd.Stderr = out, out
+	cmd.Stdout = out
+	cmd.Stderr = out
 	return isolation.Explain(cmd.Run())
 }
 

@@ -72,7 +72,10 @@ func (r *run) runOnNode(ctx context.Context, s testCase, dir string, out io.Writ
 	if err := inst.Testbed.Node.Import(ctx, r.Image.Archive); err != nil {
 		return err
 	}
-	p.Kubectl, p.DSN, p.OpenCost, p.Prometheus = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost, inst.Testbed.Prometheus
+	p.Kubectl = inst.Product.Kubectl
+	p.DSN = inst.Psql.DSN
+	p.OpenCost = inst.Testbed.OpenCost
+	p.Prometheus = inst.Testbed.Prometheus
 	defer p.Stop()
 	if !r.usesWallClock(s) {
 		p.SetTime(startTime)

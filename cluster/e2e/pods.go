@@ -30,7 +30,10 @@ func (r *run) runPackageOnNode(ctx context.Context, s testCase, fix fixture, dir
 		return err
 	}
 	defer inst.Stop()
-	p.Kubectl, p.DSN, p.OpenCost, p.Prometheus = inst.Product.Kubectl, inst.Psql.DSN, inst.Testbed.OpenCost, inst.Testbed.Prometheus
+	p.Kubectl = inst.Product.Kubectl
+	p.DSN = inst.Psql.DSN
+	p.OpenCost = inst.Testbed.OpenCost
+	p.Prometheus = inst.Testbed.Prometheus
 	defer p.Stop()
 	if !r.usesWallClock(s) {
 		p.SetTime(startTime)

@@ -75,7 +75,8 @@ func build(binary string, extras []string) (v1.Image, error) {
 	}
 	config = config.DeepCopy()
 	config.Created = v1.Time{Time: created}
-	config.OS, config.Architecture = "linux", program.architecture
+	config.OS = "linux"
+	config.Architecture = program.architecture
 	config.Config = v1.Config{
 		User:       fmt.Sprintf("%d:%d", userID, groupID),
 		Entrypoint: []string{entrypoint},

@@ -70,7 +70,9 @@ func newCatalog(ctx context.Context, bed *testbed.Testbed, o CatalogOptions) (_ 
 	if c.controller, err = product.NewCatalog(o.Dir); err != nil {
 		return nil, err
 	}
-	c.controller.Binary, c.controller.Flags, c.controller.Credentials = o.Binary, o.Flags, bed.AccountKubeconfig
+	c.controller.Binary = o.Binary
+	c.controller.Flags = o.Flags
+	c.controller.Credentials = bed.AccountKubeconfig
 	if c.Registry, err = registry.Start(ctx, registry.Options{Host: bed.Host(), Logs: o.Dir, Progress: o.Progress}); err != nil {
 		return nil, err
 	}

@@ -16,7 +16,9 @@ const webhookPort = 9443
 // StartCrossplane adds Crossplane to the cluster. Afterwards the provider runs
 // only while its package is installed. The simulated time can be set before that.
 func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options) (*crossplane.Crossplane, error) {
-	o.Dir, o.Kubectl, o.Credentials = i.dir, i.Product.Kubectl, i.Testbed.AccountKubeconfig
+	o.Dir = i.dir
+	o.Kubectl = i.Product.Kubectl
+	o.Credentials = i.Testbed.AccountKubeconfig
 	if _, err := o.Kubectl.Run(ctx, "apply", "-k", "examples/crossplane/access"); err != nil {
 		return nil, err
 	}
@@ -31,7 +33,8 @@ func (i *Installation) StartCrossplane(ctx context.Context, o crossplane.Options
 	}
 	// Stop the provider's local process until Follow sees an active package revision.
 	i.Product.Uninstall()
-	i.Product.Namespace, i.Product.Account = crossplane.Namespace, crossplane.Package
+	i.Product.Namespace = crossplane.Namespace
+	i.Product.Account = crossplane.Package
 	i.Product.Webhooks = &product.Webhooks{Port: webhookPort, Certificates: c.Certificates(crossplane.Package), Mounted: true}
 
 	i.follow(ctx, crossplane.Package, &revisionRunner{i.Product, o.Progress})

@@ -105,7 +105,9 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 	if i.Psql.DSN, err = product.CreateDatabase(ctx, i.Testbed.Psql, i.Testbed.DSN, "finops"); err != nil {
 		return err
 	}
-	i.Product.DSN, i.Product.OpenCost, i.Product.Prometheus = i.Psql.DSN, i.Testbed.OpenCost, i.Testbed.Prometheus
+	i.Product.DSN = i.Psql.DSN
+	i.Product.OpenCost = i.Testbed.OpenCost
+	i.Product.Prometheus = i.Testbed.Prometheus
 	i.Product.Credentials = i.Testbed.AccountKubeconfig
 	i.Product.Kubectl = adminKubectl(i.Testbed, o.Root)
 	if err := i.applyOpenCost(ctx); err != nil {
@@ -114,7 +116,8 @@ func (i *Installation) start(ctx context.Context, o Options) (err error) {
 	if i.Product.Webhooks, err = newWebhooks(i.Testbed, filepath.Join(i.dir, "webhooks")); err != nil {
 		return err
 	}
-	if i.Product.Binary = o.Binary; o.Binary == "" {
+	i.Product.Binary = o.Binary
+	if o.Binary == "" {
 		i.Product.Binary, err = product.Build(ctx, o.Root, o.Dir, o.Progress)
 	}
 	return err

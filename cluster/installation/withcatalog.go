@@ -37,7 +37,8 @@ func (i *Installation) AddCatalog(ctx context.Context, flags []string, progress 
 		return err
 	}
 	c := i.catalog.controller
-	c.Namespace, c.Account = crossplane.Namespace, crossplane.CatalogPackage
+	c.Namespace = crossplane.Namespace
+	c.Account = crossplane.CatalogPackage
 	c.Webhooks = &product.Webhooks{Port: webhookPort, Certificates: i.crossplane.Certificates(crossplane.CatalogPackage), Mounted: true}
 	// Both packages use the same webhook port, so each listens only on its Service's address.
 	for pkg, webhooks := range map[string]*product.Webhooks{crossplane.Package: i.Product.Webhooks, crossplane.CatalogPackage: c.Webhooks} {

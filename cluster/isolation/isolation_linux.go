@@ -12,7 +12,9 @@ import (
 // refuses to run as root, and gains only the capability to configure the network.
 func isolate(child *syscall.SysProcAttr) error {
 	child.Cloneflags = syscall.CLONE_NEWNET
-	if uid, gid := os.Geteuid(), os.Getegid(); uid != 0 {
+	uid := os.Geteuid()
+	gid := os.Getegid()
+	if uid != 0 {
 		child.Cloneflags |= syscall.CLONE_NEWUSER
 		child.UidMappings = []syscall.SysProcIDMap{{ContainerID: uid, HostID: uid, Size: 1}}
 		child.GidMappings = []syscall.SysProcIDMap{{ContainerID: gid, HostID: gid, Size: 1}}

@@ -58,7 +58,8 @@ func locate() (p Programs, missing []string) {
 		}
 		return path
 	}
-	p.Containerd, p.Ctr = find("containerd", "containerd"), find("ctr", "containerd")
+	p.Containerd = find("containerd", "containerd")
+	p.Ctr = find("ctr", "containerd")
 	p.Runc = find("runc", "runc")
 	find("ip", "iproute2")
 	if p.Plugins = plugins(pluginDirs); p.Plugins == "" {

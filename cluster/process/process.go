@@ -58,8 +58,10 @@ func Start(spec Spec) (*Process, error) {
 	defer func() { _ = out.Close() }() // The child has its own copy.
 
 	p.cmd = exec.Command(spec.Path, spec.Args...)
-	p.cmd.Dir, p.cmd.Env = spec.Dir, spec.Env
-	p.cmd.Stdout, p.cmd.Stderr = out, out
+	p.cmd.Dir = spec.Dir
+	p.cmd.Env = spec.Env
+	p.cmd.Stdout = out
+	p.cmd.Stderr = out
 	p.cmd.SysProcAttr = linux.WithParentDeathSignal(syscall.SysProcAttr{Setpgid: true, Credential: spec.User}, spec.StopSignal)
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start %q: %w", spec.Name, err)

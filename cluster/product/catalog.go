@@ -71,7 +71,8 @@ func (c *Catalog) Configure(ctx context.Context, settings []string) error {
 		return err
 	}
 	c.mu.Lock()
-	c.flags, c.variables = flags, variables
+	c.flags = flags
+	c.variables = variables
 	c.mu.Unlock()
 	return c.Start(ctx)
 }

@@ -155,7 +155,9 @@ func (p *Product) run(ctx context.Context, log string, args, env []string) (Usag
 	}
 	defer func() { _ = out.Close() }()
 	cmd := process.Command(ctx, p.Binary, args...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = env, out, out
+	cmd.Env = env
+	cmd.Stdout = out
+	cmd.Stderr = out
 	began := time.Now()
 	if err := cmd.Run(); err != nil {
 		return Usage{}, fmt.Errorf("provider-finops %s failed: %w; its log %s ends with:\n%s", strings.Join(args, " "), err, log, process.Tail(log, 15))

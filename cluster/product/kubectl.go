@@ -25,7 +25,8 @@ func (k Kubectl) Run(ctx context.Context, args ...string) (string, error) {
 	cmd.Dir = k.Dir
 	cmd.Env = k.Environment()
 	var out, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &stderr
+	cmd.Stdout = &out
+	cmd.Stderr = &stderr
 	if err := cmd.Run(); err != nil {
 		return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, stderr.String())
 	}

@@ -144,7 +144,8 @@ func (p *Product) Configure(ctx context.Context, settings []string) error {
 	if err != nil {
 		return err
 	}
-	p.flags, p.variables = flags, variables
+	p.flags = flags
+	p.variables = variables
 	return p.MoveTo(ctx, p.Now())
 }
 

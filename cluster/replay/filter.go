@@ -70,7 +70,8 @@ func parseCondition(text string) (c condition, rest string, err error) {
 	rest, c.not = strings.CutPrefix(text[end:], "!")
 	for _, o := range operators {
 		if after, is := strings.CutPrefix(rest, o.text); is {
-			c.holds, rest = o.holds, after
+			c.holds = o.holds
+			rest = after
 			break
 		}
 	}
@@ -86,7 +87,8 @@ func parseCondition(text string) (c condition, rest string, err error) {
 		}
 		c.values = append(c.values, value)
 		next, more := strings.CutPrefix(after, ",")
-		if rest = next; !more {
+		rest = next
+		if !more {
 			return c, after, nil
 		}
 	}

@@ -103,7 +103,8 @@ func (f filter) writeNamespaces(w io.Writer, hour time.Time, write func(io.Write
 		sum, known := set[name]
 		if !known {
 			sum = &item{Name: name, Properties: map[string]string{"namespace": name}, Start: i.Start, End: i.End}
-			sum.Window.Start, sum.Window.End = hour, hour.Add(time.Hour)
+			sum.Window.Start = hour
+			sum.Window.End = hour.Add(time.Hour)
 			set[name] = sum
 		}
 		if i.Start.Before(sum.Start) {

@@ -55,7 +55,8 @@ func (w *walker) takeKey(token json.Token) bool {
 	if top.array || top.named || !isString {
 		return false
 	}
-	top.key, top.named = name, true
+	top.key = name
+	top.named = true
 	return true
 }
 

@@ -86,7 +86,8 @@ func Start(ctx context.Context, root string, parts Parts, progress io.Writer) (*
 	began := time.Now()
 	b := &Testbed{progress: progress}
 	if !parts.Fresh && !parts.Node {
-		b.DSN, b.Kubeconfig = os.Getenv(PostgresVariable), os.Getenv(KubeconfigVariable)
+		b.DSN = os.Getenv(PostgresVariable)
+		b.Kubeconfig = os.Getenv(KubeconfigVariable)
 	}
 	if parts.ControlPlane && b.Kubeconfig == "" {
 		parts.Programs = append(parts.Programs, toolbox.ControlPlane...)
@@ -248,7 +249,8 @@ func (b *Testbed) startPostgres(ctx context.Context, parts Parts) (err error) {
 		options.Address = node.Network
 	}
 	if b.postgres, err = postgres.Start(ctx, options); err == nil {
-		b.DSN, b.Psql = b.postgres.DSN(), b.postgres.Binaries.Path("psql")
+		b.DSN = b.postgres.DSN()
+		b.Psql = b.postgres.Binaries.Path("psql")
 	}
 	return err
 }
@@ -261,7 +263,8 @@ func (b *Testbed) startCluster(ctx context.Context, root string, parts Parts, pr
 	case parts.Node:
 		b.controlPlane, err = controlplane.StartForNode(ctx, b.Tools, parts.Logs, controlplane.Host{Address: node.Address, Still: parts.Still})
 	case parts.Borrowed != nil:
-		b.controlPlane, b.borrowed = parts.Borrowed, true
+		b.controlPlane = parts.Borrowed
+		b.borrowed = true
 	default:
 		b.controlPlane, err = controlplane.Start(ctx, b.Tools, parts.Logs)
 	}

@@ -34,7 +34,8 @@ func (p prebuilt) unpackDebian(ctx context.Context, dir string, progress io.Writ
 		return errors.New("it comes from a Debian package, and apt-get is not on PATH; use Debian or Ubuntu")
 	}
 	_, _ = fmt.Fprintf(progress, "downloading %s with apt-get\n", strings.Join(p.debian, ", "))
-	state, root := filepath.Join(dir, ".apt"), filepath.Join(dir, DebianRoot)
+	state := filepath.Join(dir, ".apt")
+	root := filepath.Join(dir, DebianRoot)
 	archives, err := aptDownload(ctx, state, p.debian)
 	if err != nil {
 		return err
@@ -60,7 +61,8 @@ func (p prebuilt) unpackDebian(ctx context.Context, dir string, progress io.Writ
 // aptDownload returns the archives of packages and of the dependencies that the
 // host lacks. apt keeps its index and downloads in state, so it needs no root.
 func aptDownload(ctx context.Context, state string, packages []string) ([]string, error) {
-	lists, archives := filepath.Join(state, "lists"), filepath.Join(state, "archives")
+	lists := filepath.Join(state, "lists")
+	archives := filepath.Join(state, "archives")
 	for _, dir := range []string{lists, archives} {
 		if err := os.MkdirAll(filepath.Join(dir, "partial"), 0o755); err != nil {
 			return nil, fmt.Errorf("cannot create a download directory: %w", err)

@@ -60,8 +60,10 @@ func openKubernetes(ctx context.Context, root string, progress io.Writer, needed
 // sourceBuilds returns the variants of kubernetesSource that have the needed
 // programs, smallest first.
 func sourceBuilds(needed []string) []set {
-	client, servers := kubernetesSource, kubernetesSource
-	client.links, client.contents = []string{kubectl}, "kubectl; this happens once"
+	client := kubernetesSource
+	servers := kubernetesSource
+	client.links = []string{kubectl}
+	client.contents = "kubectl; this happens once"
 	client.flags = append(slices.Clone(client.flags), "-tags=no_node,no_controlplane")
 	servers.links = ControlPlane
 	servers.flags = append(slices.Clone(servers.flags), "-tags=no_node")

@@ -121,7 +121,8 @@ func (p *chart) curves(r *Report, top float64) float64 {
 		if c == nil {
 			continue
 		}
-		x, y := float64(margin+n%panelsPerRow*width), top+float64(n/panelsPerRow*panelHeight)
+		x := float64(margin + n%panelsPerRow*width)
+		y := top + float64(n/panelsPerRow*panelHeight)
 		p.curve(&r.Results[i], c, x, y, width-16, panelHeight-20)
 		n++
 	}
@@ -132,7 +133,10 @@ func (p *chart) curves(r *Report, top float64) float64 {
 func (p *chart) curve(r *Result, c *Curve, x, y, width, height float64) {
 	p.text(x, y+12, "start", 12, ink, r.ID+" "+r.Title)
 	p.text(x, y+27, "start", 10, grey, c.Unit+" by number of "+c.Of)
-	left, right, top, bottom := x+44, x+width-10, y+40, y+height-22
+	left := x + 44
+	right := x + width - 10
+	top := y + 40
+	bottom := y + height - 22
 	xAxis := &axis{low: math.Inf(1), high: math.Inf(-1), from: left, to: right}
 	yAxis := &axis{low: math.Inf(1), high: math.Inf(-1), from: bottom, to: top}
 	for _, point := range c.Points {
@@ -152,7 +156,8 @@ func (p *chart) curve(r *Result, c *Curve, x, y, width, height float64) {
 	last := c.Points[len(c.Points)-1]
 	p.linearReference(last, xAxis, yAxis)
 	for i, point := range c.Points {
-		px, py := xAxis.at(float64(point.N)), yAxis.at(point.Value)
+		px := xAxis.at(float64(point.N))
+		py := yAxis.at(point.Value)
 		if i > 0 {
 			before := c.Points[i-1]
 			p.line(xAxis.at(float64(before.N)), yAxis.at(before.Value), px, py, blue, 2)
@@ -176,7 +181,8 @@ type axis struct{ low, high, from, to float64 }
 
 func (a *axis) include(v float64) {
 	v = max(v, 1e-9) // The logarithm of zero is undefined.
-	a.low, a.high = min(a.low, v), max(a.high, v)
+	a.low = min(a.low, v)
+	a.high = max(a.high, v)
 }
 
 // widen rounds the range outwards to powers of ten.

@@ -23,7 +23,8 @@ type Point struct {
 // LinearGrowth compares the cost per item at the two largest sizes. The ratio is 1
 // for linear growth, and 10 for quadratic growth if the sizes differ tenfold. The curve must not be empty.
 func (c Curve) LinearGrowth() Measurement {
-	last, before := c.Points[len(c.Points)-1], c.Points[max(len(c.Points)-2, 0)]
+	last := c.Points[len(c.Points)-1]
+	before := c.Points[max(len(c.Points)-2, 0)]
 	return Measurement{
 		Value: last.Value / float64(last.N), Baseline: before.Value / float64(before.N), Unit: c.Unit + " each",
 		Notes: []string{c.String()}, Curve: &c,

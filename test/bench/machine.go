@@ -39,7 +39,8 @@ func DetectMachine(ctx context.Context, dsn string) (Machine, error) {
 	if text, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {
 		m.Kernel = strings.TrimSpace(string(text))
 	}
-	m.Kubernetes, m.Etcd = serverVersion(ctx, "kube-apiserver", "TEST_ASSET_KUBE_APISERVER"), serverVersion(ctx, "etcd", "TEST_ASSET_ETCD")
+	m.Kubernetes = serverVersion(ctx, "kube-apiserver", "TEST_ASSET_KUBE_APISERVER")
+	m.Etcd = serverVersion(ctx, "etcd", "TEST_ASSET_ETCD")
 	c, err := pgx.Connect(ctx, dsn)
 	if err != nil {
 		return m, errors.New("cannot connect to the PostgreSQL server")

@@ -140,7 +140,9 @@ func (w crossplaneRun) runParent(ctx context.Context) (err error) {
 	if err := isolation.WithForwardedPorts(cmd, crossplanePorts...); err != nil {
 		return err
 	}
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin = os.Stdin
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	err = isolation.Explain(cmd.Run())
 	if ctx.Err() != nil {
 		fmt.Fprintln(os.Stderr, "\nCluster stopped and removed.")

@@ -68,7 +68,8 @@ func upWithCatalog(ctx context.Context, parts testbed.Parts, provider string) (e
 	if err != nil {
 		return err
 	}
-	parts.Fresh, parts.ControlPlane = true, true
+	parts.Fresh = true
+	parts.ControlPlane = true
 	bed, err := testbed.Start(ctx, p.Root, parts, os.Stderr)
 	if err != nil {
 		return err

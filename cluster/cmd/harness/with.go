@@ -76,7 +76,9 @@ func runProgram(args []string, dir string, env []string, signals <-chan os.Signa
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), env...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin = os.Stdin
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
 	cmd.SysProcAttr = linux.WithParentDeathSignal(syscall.SysProcAttr{}, syscall.SIGTERM)
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot run %q: %w", args[0], err)

@@ -92,7 +92,8 @@ func newClient() (client.Client, error) {
 
 // reconcile processes every active revision once.
 func (e *external) reconcile(ctx context.Context) error {
-	providers, functions := &pkgv1.ProviderRevisionList{}, &pkgv1.FunctionRevisionList{}
+	providers := &pkgv1.ProviderRevisionList{}
+	functions := &pkgv1.FunctionRevisionList{}
 	if err := errors.Join(e.client.List(ctx, providers), e.client.List(ctx, functions)); err != nil {
 		return fmt.Errorf("cannot list revisions: %w", err)
 	}

@@ -75,7 +75,8 @@ func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) 
 
 	cmd := exec.Command(program, args...)
 	cmd.Env = append(os.Environ(), roleVariable+"="+roleFirst, groupVariable+"="+string(g))
-	cmd.Stdout, cmd.Stderr = stdout, stderr
+	cmd.Stdout = stdout
+	cmd.Stderr = stderr
 	cmd.ExtraFiles = []*os.File{network, pipeRead} // hostNetworkFD and parentPipeFD.
 	err = startInit(cmd)
 	_ = pipeRead.Close() // The child has its own copy.

@@ -32,7 +32,8 @@ func Open(ctx context.Context, provider string) (p Project, err error) {
 			return p, err
 		}
 	}
-	if p.Root = root; !inCheckout {
+	p.Root = root
+	if !inCheckout {
 		p.Root, err = unpackWithManifests(ctx, p.Provider)
 	}
 	return p, err

@@ -58,7 +58,8 @@ func parse(file []byte, now time.Time) ([]series, error) {
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", i+1, err)
 		}
-		if s.line = i + 1; len(s.samples) > 0 {
+		s.line = i + 1
+		if len(s.samples) > 0 {
 			all = append(all, s)
 		}
 	}
@@ -139,7 +140,8 @@ func parseLabels(line string) (labels map[string]string, rest string, _ error) {
 	if name == nil {
 		return nil, "", fmt.Errorf(`cannot read %.60q: want "from", "every" or a series such as %s`, line, example)
 	}
-	labels, rest = map[string]string{"__name__": name[1]}, line[len(name[0]):]
+	labels = map[string]string{"__name__": name[1]}
+	rest = line[len(name[0]):]
 	for open := strings.HasSuffix(name[0], "{"); open; {
 		if after, closed := strings.CutPrefix(strings.TrimSpace(rest), "}"); closed {
 			return labels, after, nil
@@ -155,7 +157,9 @@ func parseLabels(line string) (labels map[string]string, rest string, _ error) {
 		if err != nil {
 			return nil, "", fmt.Errorf(`invalid escape sequence in the label %s: write a backslash as \\`, label[1])
 		}
-		labels[label[1]], rest, open = value, rest[len(label[0]):], label[3] == ","
+		labels[label[1]] = value
+		rest = rest[len(label[0]):]
+		open = label[3] == ","
 	}
 	return labels, rest, nil
 }
@@ -182,7 +186,8 @@ func (p *parser) samples(words []string) ([]sample, error) {
 		if err != nil {
 			return nil, err
 		}
-		if p.count += r.length; p.count > maxSamples {
+		p.count += r.length
+		if p.count > maxSamples {
 			return nil, fmt.Errorf(`the file has more than %d samples: split it, or raise "every"`, maxSamples)
 		}
 		for i := range r.length {
@@ -223,7 +228,8 @@ func parseRun(word string) (run, error) {
 	if match == nil {
 		return run{}, invalid
 	}
-	first, increment := match[1], match[2]
+	first := match[1]
+	increment := match[2]
 	times, _ := strconv.Atoi(match[3]) // Zero if absent, and the largest int if out of range.
 	times = min(times, maxSamples+1)
 	if first == "_" {

@@ -119,7 +119,8 @@ func (p *proxy) setState(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	close(p.changed)
-	p.state, p.changed = State{Down: r.FormValue("down") != "", Delay: delay}, make(chan struct{})
+	p.state = State{Down: r.FormValue("down") != "", Delay: delay}
+	p.changed = make(chan struct{})
 }
 
 func (p *proxy) load(w http.ResponseWriter, r *http.Request) {
@@ -149,11 +150,15 @@ func (p *proxy) loadFile(r *http.Request) (string, error) {
 
 // summarize shows which times a file's notation stands for.
 func summarize(lines []series) string {
-	names, count := map[string]bool{}, 0
-	first, last := lines[0].samples[0].time, lines[0].samples[0].time
+	names := map[string]bool{}
+	count := 0
+	first := lines[0].samples[0].time
+	last := lines[0].samples[0].time
 	for _, s := range lines {
-		names[s.labels], count = true, count+len(s.samples)
-		first, last = min(first, s.samples[0].time), max(last, s.samples[len(s.samples)-1].time)
+		names[s.labels] = true
+		count = count + len(s.samples)
+		first = min(first, s.samples[0].time)
+		last = max(last, s.samples[len(s.samples)-1].time)
 	}
 	return fmt.Sprintf("loaded %d samples of %d series from %s to %s", count, len(names), formatTime(first), formatTime(last))
 }

@@ -66,7 +66,8 @@ func (s *store) newSamples(lines []series) (map[string]map[int64]uint64, error) 
 		if added[line.labels] == nil {
 			added[line.labels] = map[int64]uint64{}
 		}
-		loaded, values := s.loaded[line.labels], added[line.labels]
+		loaded := s.loaded[line.labels]
+		values := added[line.labels]
 		for _, next := range line.samples {
 			bits, found := loaded[next.time]
 			if !found {

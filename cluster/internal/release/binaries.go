@@ -42,9 +42,11 @@ func (b *builder) writeBinaries(ctx context.Context) error {
 		if err := writePublic(filepath.Join(dir, "LICENSE"), license); err != nil {
 			return err
 		}
-		extension, write := "tar.gz", writeTarGzip
+		extension := "tar.gz"
+		write := writeTarGzip
 		if system == "windows" {
-			extension, write = "zip", writeZip
+			extension = "zip"
+			write = writeZip
 		}
 		name := fmt.Sprintf("provider-finops_%s_%s_%s.%s", b.number(), system, architecture, extension)
 		if err := archive(filepath.Join(b.dist, name), dir, write); err != nil {
@@ -70,7 +72,8 @@ func (b *builder) compile(ctx context.Context, system, architecture string) erro
 			continue
 		}
 		// The archives get a copy, because a link would not work on Windows.
-		dir, suffix := b.binaryDir(system, architecture), ""
+		dir := b.binaryDir(system, architecture)
+		suffix := ""
 		if system == "windows" {
 			suffix = ".exe"
 		}

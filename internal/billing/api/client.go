@@ -68,11 +68,13 @@ func (c *Client) Groups(ctx context.Context, q report.Query) (Groups, error) {
 // Diff compares two periods.
 func (c *Client) Diff(ctx context.Context, q report.Comparison) (bill.Diff, error) {
 	values := billValues(report.Query{Period: q.After, By: q.By, Accrued: q.Accrued})
-	if values.Set("compare", q.Before.Range()); q.SameDays {
+	values.Set("compare", q.Before.Range())
+	if q.SameDays {
 		values.Set("same-days", "true")
 	}
 	body, err := getJSON[diffBody](ctx, c, Bills, values)
-	body.By, body.Diff.Names = q.By, body.Names
+	body.By = q.By
+	body.Diff.Names = body.Names
 	return body.Diff, err
 }
 
@@ -102,7 +104,9 @@ func (c *Client) Statements(ctx context.Context, f statements.Filter) (Statement
 func (c *Client) Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error) {
 	body, err := getJSON[impactBody](ctx, c, Impacts, url.Values{"subscription": {strings.Join(subscriptions, ",")}})
 	impact := body.Impact
-	impact.Total, impact.OrphanNames, impact.Warnings = body.Total, body.OrphanNames, body.Warnings
+	impact.Total = body.Total
+	impact.OrphanNames = body.OrphanNames
+	impact.Warnings = body.Warnings
 	return impact, err
 }
 

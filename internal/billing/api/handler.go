@@ -50,7 +50,8 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	status := expectedStatus(err)
 	if status == nil {
-		if status = failureStatus(r.Context(), err); h.LogError == nil {
+		status = failureStatus(r.Context(), err)
+		if h.LogError == nil {
 			status.ErrStatus.Message += ": " + err.Error()
 		} else if !errors.Is(r.Context().Err(), context.Canceled) {
 			h.LogError(r, err)

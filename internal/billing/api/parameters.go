@@ -107,7 +107,8 @@ func (p *parameters) parseMonth(text string) (bill.Period, error) {
 // billPeriod reads period, or from and to. The default is the current month.
 func (p *parameters) billPeriod() bill.Period {
 	period := optional(p, "period", bill.MonthOf(p.now), p.parseRange)
-	from, to := optional(p, "from", bill.Period{}, p.parsePeriod).From, optional(p, "to", bill.Period{}, p.parsePeriod).From
+	from := optional(p, "from", bill.Period{}, p.parsePeriod).From
+	to := optional(p, "to", bill.Period{}, p.parsePeriod).From
 	switch has := p.values.Has; {
 	case !has("from") && !has("to"):
 		return period

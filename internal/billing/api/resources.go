@@ -69,7 +69,8 @@ func parseBill(p *parameters) responder {
 	if !p.ofAccount { // Resolving it would tell whether another customer has that Subscription.
 		q.Subscription = optional(p, "subscription", "", parseSubscription)
 	}
-	q.FinalOnly, q.Forecast = p.isTrue("final-only"), p.isTrue("forecast")
+	q.FinalOnly = p.isTrue("final-only")
+	q.Forecast = p.isTrue("forecast")
 	if n := optional(p, "months", 0, parseCount); p.values.Has("months") {
 		var err error
 		q, err = q.Trend(n)
@@ -96,7 +97,10 @@ func writeGroups(ctx context.Context, from Database, w io.Writer, groups Groups)
 		return err
 	}
 	out := bufio.NewWriter(w) // It keeps the first write error.
-	encoder, names, meters, separator := json.NewEncoder(out), map[string]string{}, meterSet{}, ""
+	encoder := json.NewEncoder(out)
+	names := map[string]string{}
+	meters := meterSet{}
+	separator := ""
 	fmt.Fprintf(out, `%s,"items":[`, bytes.TrimSuffix(head, []byte("}")))
 	for group := range groups.Items {
 		if uid, ok := group.Keys[bill.BySubscription]; ok {

@@ -58,7 +58,8 @@ type Route struct {
 
 // URL returns the path and query of a request with the given parameters.
 func (r Route) URL(values url.Values) string {
-	u, query := url.URL{Path: Prefix}, url.Values{}
+	u := url.URL{Path: Prefix}
+	query := url.Values{}
 	maps.Copy(query, values)
 	if r.Account != "" {
 		u.Path += "/" + AccountsResource + "/" + r.Account
@@ -69,7 +70,8 @@ func (r Route) URL(values url.Values) string {
 	if len(r.Namespaces) > 1 {
 		query.Set("namespace", strings.Join(r.Namespaces[1:], ","))
 	}
-	u.Path, u.RawQuery = u.Path+"/"+string(r.Resource), query.Encode()
+	u.Path = u.Path + "/" + string(r.Resource)
+	u.RawQuery = query.Encode()
 	return u.String()
 }
 
@@ -83,9 +85,11 @@ func parseRoute(r *http.Request) (Route, *parameters, error) {
 	var route Route
 	resource, valid := strings.CutPrefix(r.URL.Path, Prefix+"/")
 	if parts := strings.Split(resource, "/"); len(parts) == 3 && parts[0] == "namespaces" && isNamespace(parts[1]) {
-		route.Namespaces, resource = []string{parts[1]}, parts[2]
+		route.Namespaces = []string{parts[1]}
+		resource = parts[2]
 	} else if len(parts) == 3 && parts[0] == AccountsResource && IsAccountName(parts[1]) && accountParsers[Resource(parts[2])] != nil {
-		route.Account, resource = parts[1], parts[2]
+		route.Account = parts[1]
+		resource = parts[2]
 	}
 	if route.Resource = Resource(resource); !valid || Kinds[route.Resource] == "" {
 		return Route{}, nil, Errorf(http.StatusNotFound, "unknown path: use %s[/namespaces/NAME]/RESOURCE with one of %v, or %[1]s/%[3]s/NAME/RESOURCE with one of %[4]v",
@@ -127,7 +131,8 @@ func parseNamespaces(text string) ([]string, error) {
 func DefaultNamespaces(namespaces []string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if route, p, err := parseRoute(r); err == nil && p.causes == nil && route.Scope().All() && route.Account == "" {
-			route.Namespaces, r = namespaces, r.Clone(r.Context())
+			route.Namespaces = namespaces
+			r = r.Clone(r.Context())
 			r.URL.Path, r.URL.RawQuery, _ = strings.Cut(route.URL(p.values), "?")
 		}
 		next.ServeHTTP(w, r)

@@ -40,7 +40,9 @@ func openCharges(ctx context.Context, db postgres.DB, q postgres.ChargeQuery) *c
 
 func (c *chargeCursor) advance() {
 	row, err, more := c.next()
-	c.current, c.err, c.ended = row, err, !more || err != nil
+	c.current = row
+	c.err = err
+	c.ended = !more || err != nil
 }
 
 // take returns the rows of one Subscription and hour. It skips earlier rows, which belong
@@ -98,7 +100,8 @@ func recordsUsed(d charge.Details) bool {
 }
 
 func withoutUsed(d charge.Details) charge.Details {
-	d.Used, d.Books = "", slices.Clone(d.Books)
+	d.Used = ""
+	d.Books = slices.Clone(d.Books)
 	for i := range d.Books {
 		d.Books[i].Used = ""
 	}

@@ -23,7 +23,8 @@ func DuplicateLedgers(ctx context.Context, s Settings, q Request) ([]Finding, er
 	}
 	var findings []Finding
 	for _, other := range s.OtherLedgers {
-		s.Database.Schema, s.ClusterID = other.Schema, other.ClusterID
+		s.Database.Schema = other.Schema
+		s.ClusterID = other.ClusterID
 		charged, err := chargedHours(ctx, s, q)
 		if err != nil {
 			return nil, fmt.Errorf("cannot compare with %s: %w", other, err)

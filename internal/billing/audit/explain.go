@@ -44,7 +44,8 @@ func find(ctx context.Context, db postgres.DB, clusterID, text string) (postgres
 	namespace, name, named := strings.Cut(text, "/")
 	uid := ""
 	if !named {
-		namespace, uid = "", text
+		namespace = ""
+		uid = text
 	}
 	uid, err := postgres.OriginalUID(ctx, db, clusterID, uid)
 	if err != nil {

@@ -60,7 +60,8 @@ func (e explainer) customSteps(ctx context.Context, sub postgres.NamedSubscripti
 		return nil, err
 	}
 	for _, h := range hours { // There is at most one.
-		if u.BookID = h.BookID; h.Declared {
+		u.BookID = h.BookID
+		if h.Declared {
 			err = e.addDeclarations(ctx, u, sub, row)
 		} else {
 			err = e.addSeries(ctx, u, q, activePeriod(sub), sources, row.Source)
@@ -72,11 +73,14 @@ func (e explainer) customSteps(ctx context.Context, sub postgres.NamedSubscripti
 	for _, l := range u.Lines {
 		u.Quantity.Add(u.Quantity, l.Quantity)
 	}
-	u.Count, u.Lines = len(u.Lines), u.Lines[:min(len(u.Lines), maxLines)]
+	u.Count = len(u.Lines)
+	u.Lines = u.Lines[:min(len(u.Lines), maxLines)]
 
 	books, err := postgres.RecordedPriceBooks(ctx, e.db, e.ClusterID)
 	if rate, rated := books[u.BookID].Custom.Lookup(row.Source); rated {
-		u.Rate, u.Currency, u.Price = &rate, books[u.BookID].Currency, rate.UnitPrice(u.Meter.Margin, row.Window)
+		u.Rate = &rate
+		u.Currency = books[u.BookID].Currency
+		u.Price = rate.UnitPrice(u.Meter.Margin, row.Window)
 		if start, end := charge.Month.Span(row.Window); rate.PerMonth {
 			u.MonthHours = int64(end.Sub(start) / hour.Length)
 		}
@@ -92,7 +96,8 @@ func (e explainer) addSeries(ctx context.Context, u *CustomSteps, q postgres.Cus
 	}
 	u.Dropped = len(dropped) > 0
 	u.FirstMinute, u.EndMinute = charge.ActiveMinutes(active, q.First)
-	start, end := q.First.Add(time.Duration(u.FirstMinute)*time.Minute), q.First.Add(time.Duration(u.EndMinute)*time.Minute)
+	start := q.First.Add(time.Duration(u.FirstMinute) * time.Minute)
+	end := q.First.Add(time.Duration(u.EndMinute) * time.Minute)
 	err = postgres.EachSeries(ctx, e.db, q, namespacesOf(sources), func(s *charge.Series) error {
 		if s.Source != source || !s.SelectedBy(sources) {
 			return nil
@@ -101,7 +106,8 @@ func (e explainer) addSeries(ctx context.Context, u *CustomSteps, q postgres.Cus
 		if err != nil {
 			return err
 		}
-		if u.Divisor = new(big.Rat).Set(s.SumPerUnit); u.Definition.Kind == meter.Gauge {
+		u.Divisor = new(big.Rat).Set(s.SumPerUnit)
+		if u.Definition.Kind == meter.Gauge {
 			u.Divisor.Quo(u.Divisor, big.NewRat(charge.MinutesPerHour, 1))
 		}
 		u.Lines = append(u.Lines, CustomLine{
@@ -116,9 +122,11 @@ func (e explainer) addSeries(ctx context.Context, u *CustomSteps, q postgres.Cus
 // addDeclarations adds a line for each value that applied while the Subscription was active.
 func (e explainer) addDeclarations(ctx context.Context, u *CustomSteps, sub postgres.NamedSubscription, row postgres.RecordedCharge) error {
 	declarations, err := postgres.Declarations(ctx, e.db, e.ClusterID, []string{sub.UID})
-	history, active := declarations[sub.UID], activePeriod(sub)
+	history := declarations[sub.UID]
+	active := activePeriod(sub)
 	for i, d := range history {
-		start, end := latest(row.Window, active.ActivatedAt), row.Window.Add(hour.Length)
+		start := latest(row.Window, active.ActivatedAt)
+		end := row.Window.Add(hour.Length)
 		if i > 0 {
 			start = latest(start, d.From)
 		}

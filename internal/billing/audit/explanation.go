@@ -170,8 +170,11 @@ func (c *ExplainedCharge) addFeeSteps(b charge.Calculator) error {
 	if c.Fee.Pending = !c.Stored.Finalized && c.Stored.Amount == 0 && due.Ticks > 0; c.Fee.Pending {
 		return nil
 	}
-	c.Fee.Count, c.Recomputed = due.Ticks, due.Amount
-	if last, active := c.Fee.Earlier+due.Ticks, b.Active(); terms.BillMinPeriods && active.Ended() && due.Ticks > 0 {
+	c.Fee.Count = due.Ticks
+	c.Recomputed = due.Amount
+	last := c.Fee.Earlier + due.Ticks
+	active := b.Active()
+	if terms.BillMinPeriods && active.Ended() && due.Ticks > 0 {
 		c.Fee.MinimumTerm = last <= terms.MinPeriods && fee.Boundary(last).After(active.DeactivatedAt)
 	}
 	for n := range min(due.Ticks, 10) {

@@ -46,16 +46,19 @@ func (c *completeness) checkMeters(ctx context.Context, db postgres.DB, payers m
 func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, paid hourSet, created time.Time) {
 	var lastRun, lastHour time.Time
 	for _, e := range entries {
-		lastRun, lastHour = latest(lastRun, e.UpdatedAt), e.Hour
+		lastRun = latest(lastRun, e.UpdatedAt)
+		lastHour = e.Hour
 	}
 	due := c.due(lastRun, 0)
 
 	known := make([]postgres.Hours, len(entries))
-	byKind, lastError := map[Kind][]postgres.Hours{}, map[int64]string{}
+	byKind := map[Kind][]postgres.Hours{}
+	lastError := map[int64]string{}
 	for i, e := range entries {
 		known[i] = postgres.Hours{First: e.Hour, End: e.Hour.Add(hour.Length)}
 		if kind := classifyMeterHour(e, due); kind != "" {
-			byKind[kind], lastError[known[i].End.Unix()] = append(byKind[kind], known[i]), e.LastError
+			byKind[kind] = append(byKind[kind], known[i])
+			lastError[known[i].End.Unix()] = e.LastError
 		}
 	}
 	byKind[MeterNotCollected] = between(created, latest(due, lastHour)).minus(union(known))

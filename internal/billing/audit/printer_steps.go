@@ -60,7 +60,8 @@ func (p *printer) steps(c ExplainedCharge, active tick.ActivePeriod) {
 // feeSteps prints how a recurring fee was computed. The fee is due at the end (boundary)
 // of each of its periods (ticks), so it lists the boundaries in the hour.
 func (p *printer) feeSteps(c ExplainedCharge, active tick.ActivePeriod) {
-	row, fee := c.Stored, c.Fee
+	row := c.Stored
+	fee := c.Fee
 	p.linef("  Price       %s a tick, period %s, aligned to %s", p.micros(fee.Terms.PriceMicros, row.Currency), fee.Terms.Period, fee.Terms.Period.Alignment())
 	if active.Ended() {
 		p.linef("  Deactivated %s, charged up to the boundary %s", instant(active.DeactivatedAt), instant(fee.ChargedUntil))

@@ -67,7 +67,8 @@ func (v *verification) connectCustom(ctx context.Context, uid string) (release f
 
 // openCustom checks the series of a batch, and opens v.custom.usage.
 func (v *verification) openCustom(ctx context.Context, uid string, hours postgres.Hours) error {
-	c, q := &v.custom, postgres.SelectionQuery{ClusterID: v.ClusterID, Hours: hours}
+	c := &v.custom
+	q := postgres.SelectionQuery{ClusterID: v.ClusterID, Hours: hours}
 	for _, t := range v.spans {
 		t.custom = -1
 		if w := t.windows(hours); len(t.calculator.Custom()) > 0 && w.First.Before(w.End) {
@@ -77,7 +78,8 @@ func (v *verification) openCustom(ctx context.Context, uid string, hours postgre
 			})
 		}
 	}
-	if c.dropped = nil; len(q.Subscriptions) > 0 {
+	c.dropped = nil
+	if len(q.Subscriptions) > 0 {
 		stored := postgres.CustomQuery{ClusterID: v.ClusterID, Meters: q.Meters(), First: hours.First, End: hours.End}
 		if err := c.readDropped(ctx, stored); err != nil {
 			return err

@@ -87,7 +87,8 @@ func splitByVersion(s postgres.ChargedSubscription, history charge.History[postg
 // loadCalculators sets the calculator of each span. It keeps only whether a version has usage
 // sources: a cluster may have millions, and PostgreSQL does the matching.
 func loadCalculators(ctx context.Context, db postgres.DB, clusterID string, all []*versionSpan) error {
-	subscriptions, offerings := make([]int64, 0, len(all)), make([]int64, 0, len(all))
+	subscriptions := make([]int64, 0, len(all))
+	offerings := make([]int64, 0, len(all))
 	for _, t := range all {
 		subscriptions = append(subscriptions, t.versionID)
 		offerings = append(offerings, t.offeringVersionID)
@@ -166,7 +167,8 @@ func (v *verification) finalizedDuringCheck(ctx context.Context, t *versionSpan,
 			return false, err
 		}
 		through, ok := watermarks[t.uid]
-		t.watermarkChecked, t.watermarkAdvanced = true, ok && !through.Before(t.finalEnd)
+		t.watermarkChecked = true
+		t.watermarkAdvanced = ok && !through.Before(t.finalEnd)
 	}
 	return t.watermarkAdvanced, nil
 }

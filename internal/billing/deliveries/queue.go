@@ -51,7 +51,9 @@ func (s Store) Route(ctx context.Context, channel delivery.Channel, destinations
 	for item, existing := range items {
 		add, supersede := delivery.Route(existing, destinations(existing[0]), fallback)
 		for i, destination := range append(add, supersede...) {
-			periods, numbers, to = append(periods, bill.MonthNamed(item.Period).From), append(numbers, item.Number), append(to, destination)
+			periods = append(periods, bill.MonthNamed(item.Period).From)
+			numbers = append(numbers, item.Number)
+			to = append(to, destination)
 			added = append(added, i < len(add))
 		}
 	}
@@ -92,9 +94,11 @@ func (s Store) BeginAttempt(ctx context.Context, d delivery.Delivery, now time.T
 
 // Record stores a success if failure is nil, and otherwise the failure and how far it got.
 func (s Store) Record(ctx context.Context, d delivery.Delivery, stage delivery.Stage, failure error, now time.Time) error {
-	sql, args := sqlFile("succeed"), pgx.NamedArgs{"now": now}
+	sql := sqlFile("succeed")
+	args := pgx.NamedArgs{"now": now}
 	if failure != nil {
-		sql, args = sqlFile("fail"), pgx.NamedArgs{
+		sql = sqlFile("fail")
+		args = pgx.NamedArgs{
 			"error":     printable(failure.Error()),
 			"backs_off": stage == delivery.NotAccepted || stage == delivery.Unconfirmed,
 			"not_sent":  stage == delivery.NotSent || stage == delivery.NotAccepted,

@@ -56,7 +56,8 @@ func (c *checker) missingHours(ctx context.Context) Check {
 	var problems, remedies []string
 	for kind, m := range collection.Mismeasurements {
 		if counts[kind] > 0 {
-			problems, remedies = append(problems, fmt.Sprintf("%s (allocations: %d)", m.Problem, counts[kind])), append(remedies, m.Remedy)
+			problems = append(problems, fmt.Sprintf("%s (allocations: %d)", m.Problem, counts[kind]))
+			remedies = append(remedies, m.Remedy)
 		}
 	}
 	if len(problems) > 0 {
@@ -77,7 +78,8 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 	if err != nil {
 		return unreadable(err)
 	}
-	texts, remedies := map[Status][]string{}, map[Status]string{}
+	texts := map[Status][]string{}
+	remedies := map[Status]string{}
 	for _, f := range findings {
 		status := Warn
 		if slices.Contains([]audit.Kind{
@@ -86,7 +88,8 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 			status = Fail
 		}
 		if selects(f) {
-			texts[status], remedies[status] = append(texts[status], f.String()), f.Kind.Remedy()
+			texts[status] = append(texts[status], f.String())
+			remedies[status] = f.Kind.Remedy()
 		}
 	}
 	for _, status := range []Status{Fail, Warn} {
@@ -117,7 +120,8 @@ func (c *checker) lastMonth(ctx context.Context) Check {
 		for i, b := range blockers {
 			reasons[i] = b.Reason + " (" + b.Subject + ")"
 		}
-		if check = newCheck(OK, "", "%s is open and can be closed", month); len(blockers) > 0 {
+		check = newCheck(OK, "", "%s is open and can be closed", month)
+		if len(blockers) > 0 {
 			check = newCheck(Warn, "Run kubectl finops close --database --dry-run --period "+month.String()+" for details.", "%s cannot be closed: %s", month, abridge(reasons))
 		}
 		return err

@@ -92,14 +92,16 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"double-billing", "schema", c.doubleBilling},
 		{"cannot-bill", "crds", c.cannotBill},
 	}
-	checks, passed := make([]Check, len(steps)), map[string]bool{"": true}
+	checks := make([]Check, len(steps))
+	passed := map[string]bool{"": true}
 	for i, step := range steps {
 		checks[i] = newCheck(Skipped, "", "needs the %s check to pass", step.needs)
 		if passed[step.needs] {
 			starting(step.name)
 			checks[i] = step.run(ctx)
 		}
-		checks[i].Name, passed[step.name] = step.name, checks[i].Status == OK
+		checks[i].Name = step.name
+		passed[step.name] = checks[i].Status == OK
 	}
 	return checks
 }

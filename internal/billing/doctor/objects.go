@@ -109,7 +109,8 @@ func (c *checker) readNeeds(ctx context.Context) (needs collectionNeeds) {
 	var meters v1alpha1.CustomMeterList
 	_ = c.Cluster.List(ctx, &meters)
 	for _, m := range meters.Items {
-		if needs.custom = true; m.Spec.Prometheus != nil {
+		needs.custom = true
+		if m.Spec.Prometheus != nil {
 			needs.measured = append(needs.measured, m.Name)
 		}
 	}

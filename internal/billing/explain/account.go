@@ -112,7 +112,8 @@ func (all steps) addLines(settled report.MonthSettlement) (err error) {
 		add(&all.get(key).Amount, l)
 		if d := settled.Account.Discount(l.Meter); d != nil && l.Kind.Step() < statement.Discount.Step() {
 			step := all.get(stepKey{kind: statement.Discount, termID: d.ID, currency: l.Currency})
-			step.Percent, step.Base = d.Percent.String(), cmp.Or(step.Base, new(bill.Micros))
+			step.Percent = d.Percent.String()
+			step.Base = cmp.Or(step.Base, new(bill.Micros))
 			add(step.Base, l)
 		}
 	}
@@ -124,7 +125,8 @@ func (all steps) addTerms(account *contract.Account, month bill.Period) error {
 	for _, c := range account.Credits {
 		step := all.get(stepKey{kind: statement.Prepaid, termID: c.ID, currency: c.Currency})
 		available := bill.Micros(*cmp.Or(c.Limit, &c.Available)) // Later months do not lower the limit.
-		step.Available, step.Left = &available, new(available+step.Amount)
+		step.Available = &available
+		step.Left = new(available + step.Amount)
 		step.Expires = *step.Left > 0 && c.Until == month.String()
 	}
 	if account.Minimum == nil {

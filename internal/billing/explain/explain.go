@@ -126,7 +126,8 @@ func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 		c.ExactPrice = units(row.ExactPrice)
 	}
 	if row.Currency != "" {
-		c.Currency, c.UnitPrice = &row.Currency, (*bill.Micros)(row.UnitPrice)
+		c.Currency = &row.Currency
+		c.UnitPrice = (*bill.Micros)(row.UnitPrice)
 	}
 	amounts := charge.Row{Amount: row.Amount, Currency: cmp.Or(row.Currency, bill.UnknownCurrency), Details: explained.Details}
 	err := amounts.EachCurrency(func(currency string, amount money.Micros) error { return c.Amount.Add(currency, bill.Micros(amount)) })
@@ -135,7 +136,8 @@ func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	if !c.Final {
 		err = cmp.Or(err, r.Provisional.AddAll(c.Amount))
 	}
-	r.Meters[c.Meter], r.Charges = sums, append(r.Charges, c)
+	r.Meters[c.Meter] = sums
+	r.Charges = append(r.Charges, c)
 	return err
 }
 
@@ -146,7 +148,9 @@ func (r *Report) addIncompleteHours(ctx context.Context, s *report.Snapshot, sel
 	for _, f := range findings {
 		concerned := selected == "" || f.Meter == selected.Meter() || f.Meter == "" && meter.Known(selected)
 		if hours, ok := incompleteReasons[f.Kind]; ok && concerned {
-			if hours.Period, hours.Meter = (bill.Period{From: f.Hours.First, To: f.Hours.End}), string(f.Meter); f.Meter != "" {
+			hours.Period = (bill.Period{From: f.Hours.First, To: f.Hours.End})
+			hours.Meter = string(f.Meter)
+			if f.Meter != "" {
 				hours.Message += " (meter " + hours.Meter + ")"
 			}
 			r.IncompleteHours = append(r.IncompleteHours, hours)
@@ -214,7 +218,8 @@ func usageOf(steps *audit.UsageSteps, scope report.Scope) *Usage {
 			}
 		}
 		if l.Rated && l.SpanSeconds > 0 {
-			a.UnitPrice, a.Currency = new(bill.Micros(l.Price)), &l.Currency
+			a.UnitPrice = new(bill.Micros(l.Price))
+			a.Currency = &l.Currency
 			if scope.All() {
 				a.Rate = new(bill.Micros(l.Rate))
 			}

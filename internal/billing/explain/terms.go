@@ -72,16 +72,21 @@ func termsOf(settled report.MonthSettlement, uid string) (all []MonthlyTerms, er
 		uid, currency string
 		meter         meter.Name
 	}
-	charged, added, versions := map[source]money.Micros{}, map[source]money.Micros{}, map[string]int64{}
+	charged := map[source]money.Micros{}
+	added := map[source]money.Micros{}
+	versions := map[string]int64{}
 	for _, l := range settled.Lines {
-		key, sums := source{l.UID, l.Currency, l.Meter}, charged
+		key := source{l.UID, l.Currency, l.Meter}
+		sums := charged
 		if l.Kind == statement.Terms {
 			sums = added
 		} else if l.Kind != statement.Charge && l.Kind != statement.Rerate {
 			continue
 		}
 		sum, overflow := money.Sum(sums[key], l.Amount)
-		sums[key], versions[l.UID], err = sum, max(versions[l.UID], l.VersionID), errors.Join(err, overflow)
+		sums[key] = sum
+		versions[l.UID] = max(versions[l.UID], l.VersionID)
+		err = errors.Join(err, overflow)
 	}
 	for _, p := range settled.Pools {
 		v := settled.Versions[versions[cmp.Or(uid, p.UIDs[0])]]
@@ -91,7 +96,8 @@ func termsOf(settled report.MonthSettlement, uid string) (all []MonthlyTerms, er
 			continue
 		}
 		t.Pool = &Pool{Weighing: p.Weighing, Subscriptions: len(p.UIDs), RoundUpTo: p.Terms.RoundUpTo, Included: p.Terms.Included, Tiers: p.Terms.Tiers}
-		if t.Pool.Charged = bill.Micros(p.Charged); len(p.UIDs) == 1 {
+		t.Pool.Charged = bill.Micros(p.Charged)
+		if len(p.UIDs) == 1 {
 			t.Pool.Subscription = v.Namespace + "/" + v.Name
 		}
 		for _, member := range p.UIDs {

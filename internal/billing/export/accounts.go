@@ -54,7 +54,9 @@ func (s *selection) readAccounts(ctx context.Context, snap *report.Snapshot, mon
 	if b.byUID, err = readAccountNames(ctx, snap, contracts, month); err != nil || len(b.byUID) == 0 {
 		return err
 	}
-	b.addressees, b.terms, b.selected = map[monthOf]*focus.Account{}, map[monthOf]*contract.Account{}, b.byUID[selectedUID]
+	b.addressees = map[monthOf]*focus.Account{}
+	b.terms = map[monthOf]*contract.Account{}
+	b.selected = b.byUID[selectedUID]
 	months, err := postgres.All[adjustedMonth](ctx, snap.Tx, postgres.NewQuery("", sqlFile("adjusted_months"), monthArgs(snap, month)))
 	if err != nil {
 		return err
@@ -75,16 +77,21 @@ func (s *selection) readAccounts(ctx context.Context, snap *report.Snapshot, mon
 
 // selectMembers drops the Subscriptions that have no amounts of the selected account.
 func (s *selection) selectMembers(months []adjustedMonth) {
-	b, all, members := &s.billing, s.hours, map[string]bool{}
+	b := &s.billing
+	all := s.hours
+	members := map[string]bool{}
 	for _, m := range months {
 		if b.of(m.UID, m.Period, m.AccountUID) == b.selected {
 			members[m.UID] = true
 		}
 	}
-	b.uids, s.hours = slices.AppendSeq([]string{}, maps.Keys(members)), statements.Hours{}
+	b.uids = slices.AppendSeq([]string{}, maps.Keys(members))
+	s.hours = statements.Hours{}
 	for i, uid := range all.UIDs {
 		if h := &s.hours; members[uid] {
-			h.UIDs, h.First, h.Last = append(h.UIDs, uid), append(h.First, all.First[i]), append(h.Last, all.Last[i])
+			h.UIDs = append(h.UIDs, uid)
+			h.First = append(h.First, all.First[i])
+			h.Last = append(h.Last, all.Last[i])
 		}
 	}
 }
@@ -109,7 +116,8 @@ func readAccountNames(ctx context.Context, snap *report.Snapshot, contracts *rep
 func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, months []adjustedMonth, billed bill.Period) error {
 	terms := map[monthOf]*contract.Account{} // By the uid of the account.
 	for _, m := range months {
-		key, concerned := newMonthOf(m.UID, m.Period), bill.MonthOf(m.Period)
+		key := newMonthOf(m.UID, m.Period)
+		concerned := bill.MonthOf(m.Period)
 		addressee, err := contracts.Addressee(ctx, m.UID, concerned, billed)
 		if err != nil {
 			return err

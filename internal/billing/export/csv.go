@@ -22,7 +22,8 @@ type csvEncoder struct {
 func newCSVEncoder(w io.Writer, columns []focus.Column) *csvEncoder {
 	e := &csvEncoder{w: w, columns: columns}
 	for i := range columns {
-		e.text, e.escaped = append(e.text, columns[i].Name), append(e.escaped, columns[i].Name)
+		e.text = append(e.text, columns[i].Name)
+		e.escaped = append(e.escaped, columns[i].Name)
 	}
 	e.appendRow()
 	return e
@@ -35,12 +36,14 @@ func (e *csvEncoder) encode(row *focus.Row) error {
 		if text == e.text[i] {
 			continue
 		}
-		e.text[i], e.escaped[i] = text, text
+		e.text[i] = text
+		e.escaped[i] = text
 		if c.Type == focus.String {
 			e.escaped[i] = quote(bill.SafeCell(text))
 		}
 	}
-	if e.appendRow(); len(e.buffer) < csvBufferBytes {
+	e.appendRow()
+	if len(e.buffer) < csvBufferBytes {
 		return nil
 	}
 	return e.flush()

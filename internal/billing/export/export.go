@@ -114,7 +114,8 @@ func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
 		if err != nil {
 			return f.wrap(err)
 		}
-		accountUID, f.found = account.UID, true
+		accountUID = account.UID
+		f.found = true
 	}
 	selected, err := selectMonth(ctx, snap, q.Month, accountUID)
 	if err != nil {
@@ -129,7 +130,8 @@ func (f *File) write(ctx context.Context, snap *report.Snapshot, selected *selec
 	if err != nil {
 		return err
 	}
-	dataset, lines := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.From), newLedger(selected, ofAccounts.lines)
+	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.From)
+	lines := newLedger(selected, ofAccounts.lines)
 	encode := func(r *resource) error {
 		entries, err := r.entries(selected, q.Granularity, lines)
 		if err != nil {

@@ -71,9 +71,11 @@ func (s *selection) sums(lines []*line) lineSums {
 // It fails unless the entries add up to every line of the resource. The resource without a uid
 // must be the last.
 func (l *ledger) match(r *resource, e *focus.Entries) error {
-	own, subject := l.shared, "the BillingAccounts"
+	own := l.shared
+	subject := "the BillingAccounts"
 	if r.uid != uuid.Nil {
-		own, subject = l.sums(r.lines), "Subscription "+r.uid.String()
+		own = l.sums(r.lines)
+		subject = "Subscription " + r.uid.String()
 	}
 	for i := range e.Charges {
 		l.assign(own, &e.Charges[i].Entry, lineKey{kind: string(statement.Charge), meter: e.Charges[i].Meter})
@@ -90,7 +92,8 @@ func (l *ledger) match(r *resource, e *focus.Entries) error {
 		if difference != 0 {
 			what := cmp.Or(key.adjustment, string(key.meter))
 			if a := l.billing.byUID[key.account]; a != nil && r.uid == uuid.Nil {
-				subject, what = "BillingAccount "+a.Name, key.kind
+				subject = "BillingAccount " + a.Name
+				what = key.kind
 			}
 			return fmt.Errorf(`the stored entries of %s differ from its statement by %s %s (%s, %s); run "provider-finops verify"`,
 				subject, bill.Micros(difference).Decimal(), key.currency, bill.MonthOf(key.month), what)
@@ -106,8 +109,11 @@ func (l *ledger) assign(sums lineSums, e *focus.Entry, key lineKey) {
 		return
 	}
 	a := accountOf(e)
-	key.month, key.account, key.currency = bill.MonthOf(e.Start).From, a.uid, a.currency
-	e.Statement, e.Line = l.numbers[a], sums.positions[key]
+	key.month = bill.MonthOf(e.Start).From
+	key.account = a.uid
+	key.currency = a.currency
+	e.Statement = l.numbers[a]
+	e.Line = sums.positions[key]
 	sums.differences[key] += e.Amount
 }
 

@@ -103,7 +103,9 @@ func (r *resource) entries(s *selection, g focus.Granularity, l *ledger) (e focu
 	}
 	for i := range e.Charges {
 		c := &e.Charges[i]
-		c.End, c.Basis, c.Account = g.End(c.Start), s.bases[sku{c.OfferingUID, c.Meter}], s.billing.of(uid, c.Start, "")
+		c.End = g.End(c.Start)
+		c.Basis = s.bases[sku{c.OfferingUID, c.Meter}]
+		c.Account = s.billing.of(uid, c.Start, "")
 	}
 	e.Charges = slices.DeleteFunc(e.Charges, func(c focus.Charge) bool { return s.billing.excludes(&c.Entry) })
 	slices.SortFunc(r.adjustments, func(a, b *adjustment) int { return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Item, b.Item)) })

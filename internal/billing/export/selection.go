@@ -99,7 +99,8 @@ func readBases(ctx context.Context, snap *report.Snapshot) (map[sku]pricing.Basi
 
 func monthArgs(snap *report.Snapshot, month bill.Period) pgx.NamedArgs {
 	args := snap.Args()
-	args["from"], args["to"] = month.From, month.To
+	args["from"] = month.From
+	args["to"] = month.To
 	return args
 }
 
@@ -123,10 +124,12 @@ func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month
 	if accountUID != "" {
 		args["account_uid"] = accountUID
 	}
-	s.issuer, s.assumedCurrency = c.Issuer, c.AssumedCurrency
+	s.issuer = c.Issuer
+	s.assumedCurrency = c.AssumedCurrency
 	err = postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sqlFile("statements"), args), func(r *issued) error {
 		a := account{r.Namespace, r.NamespaceUID, r.AccountUID, r.Currency}
-		s.accounts[r.Serial], s.numbers[a] = a, r.Number
+		s.accounts[r.Serial] = a
+		s.numbers[a] = r.Number
 		return nil
 	})
 	if err != nil {
@@ -146,14 +149,17 @@ func (s *selection) readOpen(ctx context.Context, snap *report.Snapshot, month b
 		return err
 	}
 	args := monthArgs(snap, month)
-	args["late_uids"], args["late_first"] = late.UIDs, late.First
+	args["late_uids"] = late.UIDs
+	args["late_first"] = late.First
 	return s.readHours(ctx, snap, sqlFile("open_hours"), args)
 }
 
 func (s *selection) readHours(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) error {
 	return postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sql, args), func(c *postgres.Cutoff) error {
 		h := &s.hours
-		h.UIDs, h.First, h.Last = append(h.UIDs, c.UID), append(h.First, c.FirstHour), append(h.Last, c.LastHour)
+		h.UIDs = append(h.UIDs, c.UID)
+		h.First = append(h.First, c.FirstHour)
+		h.Last = append(h.Last, c.LastHour)
 		s.namespaceUIDs[c.UID] = c.NamespaceUID
 		return nil
 	})

@@ -24,9 +24,13 @@ import (
 // has no currency, readResources returns a *bill.RefusalError and does not call visit.
 func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *selection, visit func(*resource) error) error {
 	args := monthArgs(snap, q.Month)
-	args["uids"], args["first"], args["last"] = s.hours.UIDs, s.hours.First, s.hours.Last
-	args["serials"], args["assumed_currency"] = slices.Collect(maps.Keys(s.accounts)), s.assumedCurrency
-	args["unit"], args["provisional"] = string(q.Granularity), q.IncludeProvisional && !s.closed
+	args["uids"] = s.hours.UIDs
+	args["first"] = s.hours.First
+	args["last"] = s.hours.Last
+	args["serials"] = slices.Collect(maps.Keys(s.accounts))
+	args["assumed_currency"] = s.assumedCurrency
+	args["unit"] = string(q.Granularity)
+	args["provisional"] = q.IncludeProvisional && !s.closed
 	if s.billing.selected != nil {
 		args["owned"] = s.billing.uids
 	}
@@ -113,12 +117,16 @@ func (s *resourceRow) addTo(r *resource, custom customTerms) error {
 	if s.Used, ok = new(big.Int).SetString(s.UsedDigits, 10); !ok {
 		return fmt.Errorf("invalid usage %q", s.UsedDigits)
 	}
-	if s.Unit, s.Block = "", (focus.Block{}); s.ExactPrice != "" {
+	s.Unit = ""
+	s.Block = (focus.Block{})
+	if s.ExactPrice != "" {
 		if err := custom.price(s); err != nil {
 			return err
 		}
 	}
-	s.Subscription, s.OfferingUID, s.Quantity = r.version(s.Version), uuid.UUID(s.Offering.Bytes).String(), quantity
+	s.Subscription = r.version(s.Version)
+	s.OfferingUID = uuid.UUID(s.Offering.Bytes).String()
+	s.Quantity = quantity
 	r.charges = append(r.charges, s.Charge)
 	return nil
 }

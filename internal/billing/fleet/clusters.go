@@ -69,7 +69,8 @@ func readClusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the hub's servers: %w", err)
 	}
-	clusters, uses := []Cluster{}, map[string]int{}
+	clusters := []Cluster{}
+	uses := map[string]int{}
 	for _, s := range servers {
 		found, err := s.clusters(ctx, tx)
 		if err != nil {
@@ -134,7 +135,8 @@ func choose(ctx context.Context, tx pgx.Tx, all []Cluster, names []string) ([]Cl
 // shareSubscriptions returns the pairs of clusters, in their given order, that have the
 // same ID and a Subscription in common.
 func shareSubscriptions(ctx context.Context, tx pgx.Tx, clusters []Cluster) (map[[2]Cluster]bool, error) {
-	related, holders := map[[2]Cluster]bool{}, map[[2]string]Cluster{}
+	related := map[[2]Cluster]bool{}
+	holders := map[[2]string]Cluster{}
 	for _, c := range clusters {
 		if !slices.ContainsFunc(clusters, func(other Cluster) bool { return other.ID == c.ID && other != c }) {
 			continue

@@ -155,7 +155,8 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 		if err != nil {
 			return err
 		}
-		b.Closed, names = closed && (b.Closed || names == nil), append(names, c.Name)
+		b.Closed = closed && (b.Closed || names == nil)
+		names = append(names, c.Name)
 		return snapshot.Entries(ctx, q, b.Months.SkipDropped(func(e bill.Entry, provisional bill.Micros) error {
 			e.Version.Cluster = c.Name
 			return errors.Join(b.Add(e, provisional), b.Items.Add(e))
@@ -177,7 +178,8 @@ func (s Selection) Diff(ctx context.Context, c report.Comparison) (diff bill.Dif
 // Statements returns the statements of each cluster in turn, and the last month that all of
 // them have closed, which is zero if one has closed none.
 func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []statement.Statement, lastClosed bill.Period, err error) {
-	f.Account, all = s.Account, []statement.Statement{}
+	f.Account = s.Account
+	all = []statement.Statement{}
 	err = s.read(ctx, func(session session) error {
 		if err := session.refuseSharedIDs(); err != nil {
 			return err
@@ -189,10 +191,12 @@ func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []s
 				return err
 			}
 			if first || last.To.Before(lastClosed.To) {
-				first, lastClosed = false, last
+				first = false
+				lastClosed = last
 			}
 			own, err := statements.List(ctx, snapshot, f)
-			if all = append(all, own...); errors.Is(err, report.ErrNotFound) { // Another cluster may have the number.
+			all = append(all, own...)
+			if errors.Is(err, report.ErrNotFound) { // Another cluster may have the number.
 				return nil
 			}
 			return err

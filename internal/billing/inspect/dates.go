@@ -48,19 +48,23 @@ func (s *state) rescheduled(inputs []gate.Input, members []timeline.Member, ends
 		return nil
 	}
 	for i, d := range ends {
-		members[i].DeactivatedAt, members[i].Waiting = *d.DeactivatedAt, false
+		members[i].DeactivatedAt = *d.DeactivatedAt
+		members[i].Waiting = false
 	}
 	reasons := map[timeline.Cause]gate.Reason{timeline.ParentEnds: gate.ParentDeactivated, timeline.CoverageEnds: gate.CompatibilityRequirementNotMet}
 	var all []Rescheduling
 	for i, after := range timeline.Resolve(members, s.removed, now) {
-		m, before := &members[i], inputs[i].Timeline
+		m := &members[i]
+		before := inputs[i].Timeline
 		r := Rescheduling{UID: m.UID, Namespace: m.Key.Namespace, Name: m.Key.Name}
 		switch {
 		case !m.DeactivatedAt.IsZero():
 		case !before.Start.IsZero() && !after.Start.Equal(before.Start):
-			r.At, r.Reason = before.Start, gate.NotStarted
+			r.At = before.Start
+			r.Reason = gate.NotStarted
 		case !after.End.Equal(before.End):
-			r.At, r.Reason = after.End, reasons[after.Cause]
+			r.At = after.End
+			r.Reason = reasons[after.Cause]
 		}
 		if !r.At.IsZero() {
 			all = append(all, r)

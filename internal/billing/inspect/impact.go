@@ -78,7 +78,8 @@ func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *report.S
 	}
 	for _, i := range outcome.Orphans {
 		if self := inputs[i].Self; snapshot.Scope.Contains(self.Key.Namespace) {
-			impact.Orphans, impact.OrphanNames = append(impact.Orphans, self.UID), append(impact.OrphanNames, self.Key.String())
+			impact.Orphans = append(impact.Orphans, self.UID)
+			impact.OrphanNames = append(impact.OrphanNames, self.Key.String())
 		}
 	}
 	slices.SortFunc(impact.Ends, func(a, b Ending) int {

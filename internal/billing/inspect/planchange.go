@@ -140,10 +140,14 @@ func (p *planner) index() {
 	slices.SortFunc(p.subscriptions, func(a, b v1alpha1.Subscription) int { return ref.Compare(keyOf(&a), keyOf(&b)) })
 	p.before = timelineMembers(p.inputs(p.Now))
 	p.scheduled = timeline.Resolve(p.before, nil, p.Now)
-	p.children, p.successors, p.names = map[ref.Key][]int{}, map[ref.Key]int{}, map[ref.Key]bool{}
+	p.children = map[ref.Key][]int{}
+	p.successors = map[ref.Key]int{}
+	p.names = map[ref.Key]bool{}
 	for i := range p.before {
-		m, s := &p.before[i], &p.subscriptions[i]
-		p.names[m.Key], p.children[m.Parent] = true, append(p.children[m.Parent], i)
+		m := &p.before[i]
+		s := &p.subscriptions[i]
+		p.names[m.Key] = true
+		p.children[m.Parent] = append(p.children[m.Parent], i)
 		if old := s.Annotations[v1alpha1.AnnotationSucceeds]; old != "" && s.Status.ActivatedAt == nil && s.DeletionTimestamp == nil {
 			p.successors[ref.Key{Namespace: s.Namespace, Name: old}] = i
 		}
@@ -169,7 +173,8 @@ func (p *planner) visit(i int, replaced map[int]bool) {
 
 // continues reports whether a Subscription needs a successor below parent.
 func (p *planner) continues(i int, parent ref.Key) bool {
-	m, end := &p.before[i], p.scheduled[i].End
+	m := &p.before[i]
+	end := p.scheduled[i].End
 	if !m.DeactivatedAt.IsZero() || p.subscriptions[i].DeletionTimestamp != nil {
 		return false
 	}
@@ -226,7 +231,8 @@ func (p *planner) replace(i int, parent ref.Key, replaced map[int]bool) {
 	switch {
 	case !exists:
 		successor.Name = p.freeName(&p.subscriptions[i])
-		next, p.subscriptions = len(p.subscriptions), append(p.subscriptions, successor)
+		next = len(p.subscriptions)
+		p.subscriptions = append(p.subscriptions, successor)
 	case p.before[next].Parent == parent && p.before[next].Offering == p.offeringAfter(i):
 		// The successor holds the original end date, and any edits since the first change.
 		p.subscriptions[next].Spec.StartsAt = successor.Spec.StartsAt
@@ -237,7 +243,8 @@ func (p *planner) replace(i int, parent ref.Key, replaced map[int]bool) {
 	if m.StartsAt.Before(p.At) || !m.ActivatedAt.IsZero() { // Otherwise its parent ends before it starts.
 		p.subscriptions[i].Spec.EndsAt = &metav1.Time{Time: p.At}
 	}
-	replaced[i], p.replacements = true, append(p.replacements, replacement{old: i, next: next})
+	replaced[i] = true
+	p.replacements = append(p.replacements, replacement{old: i, next: next})
 	for _, child := range p.children[m.Key] {
 		if key := keyOf(&p.subscriptions[next]); p.continues(child, key) {
 			p.replace(child, key, replaced)
@@ -250,7 +257,8 @@ func (p *planner) check(after []timeline.Member, outcomes []timeline.Outcome) {
 	old := map[int]bool{}
 	for _, r := range p.replacements {
 		old[r.old] = true
-		m, was := &after[r.next], &p.before[r.old]
+		m := &after[r.next]
+		was := &p.before[r.old]
 		switch offering, _ := p.offeringOf(m.Offering).Get(); {
 		case offering == nil || !offering.Ready:
 			p.blockf(reasonOfferingUnusable, was.Key, "Offering %s is not ready. Check its conditions.", m.Offering)

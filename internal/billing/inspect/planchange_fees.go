@@ -23,11 +23,14 @@ type FeeChange struct {
 // feeChanges covers the month of the change and the next.
 func (p *planner) feeChanges(after []timeline.Member, outcomes []timeline.Outcome) ([]FeeChange, error) {
 	var changes []FeeChange
-	inputs, prices, first := p.inputs(p.Now), fees{}, bill.MonthOf(p.At)
+	inputs := p.inputs(p.Now)
+	prices := fees{}
+	first := bill.MonthOf(p.At)
 	for _, month := range []bill.Period{first, bill.MonthOf(first.To)} {
 		for _, r := range p.replacements {
 			c := FeeChange{Old: after[r.old].Key, New: after[r.next].Key, Month: month}
-			ended, started := activePeriod(&after[r.old], outcomes[r.old]), activePeriod(&after[r.next], outcomes[r.next])
+			ended := activePeriod(&after[r.old], outcomes[r.old])
+			started := activePeriod(&after[r.next], outcomes[r.next])
 			unchanged := tick.ActivePeriod{ActivatedAt: cmp.Or(ended.ActivatedAt, started.ActivatedAt), DeactivatedAt: started.DeactivatedAt}
 			err := cmp.Or(
 				prices.add(&c.Before, inputs[r.old], unchanged, month, p.feeCurrency),
@@ -48,7 +51,8 @@ func (p *planner) feeChanges(after []timeline.Member, outcomes []timeline.Outcom
 // feeWarnings reports the old Subscriptions that pay for time after the change.
 func (p *planner) feeWarnings() []string {
 	var found []string
-	inputs, prices := p.inputs(p.Now), fees{}
+	inputs := p.inputs(p.Now)
+	prices := fees{}
 	for _, r := range p.replacements {
 		start := activePeriod(&p.before[r.old], p.scheduled[r.old]).ActivatedAt
 		if terms, err := prices.terms(inputs[r.old]); err == nil && terms.Fee != nil && !start.IsZero() && start.Before(p.At) {

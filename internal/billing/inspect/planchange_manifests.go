@@ -29,7 +29,8 @@ type Manifest struct {
 func (p *planner) manifests() []Manifest {
 	all := make([]Manifest, 2*len(p.replacements))
 	for i, r := range p.replacements {
-		all[i], all[len(p.replacements)+i] = manifestOf(&p.subscriptions[r.next]), manifestOf(&p.subscriptions[r.old])
+		all[i] = manifestOf(&p.subscriptions[r.next])
+		all[len(p.replacements)+i] = manifestOf(&p.subscriptions[r.old])
 	}
 	return all
 }

@@ -40,7 +40,8 @@ func (r *records) load(ctx context.Context, s *report.Snapshot) (err error) {
 	if err != nil {
 		return err
 	}
-	r.terms, r.removed = make(map[string]gate.Recorded, len(latest)), map[ref.Key]ref.Key{}
+	r.terms = make(map[string]gate.Recorded, len(latest))
+	r.removed = map[ref.Key]ref.Key{}
 	for _, row := range latest {
 		if terms, found := offerings[row.OfferingUID]; found {
 			terms.Active = row.ActivatedAt != nil

@@ -44,10 +44,12 @@ func Tree(ctx context.Context, from client.Reader, scope report.Scope, restores 
 	if err != nil {
 		return nil, err
 	}
-	uids, byUID := map[ref.Key]*string{}, map[string]*v1alpha1.Subscription{}
+	uids := map[ref.Key]*string{}
+	byUID := map[string]*v1alpha1.Subscription{}
 	for i := range items {
 		s := &items[i]
-		uids[ref.Key{Namespace: s.Namespace, Name: s.Name}], byUID[string(s.UID)] = (*string)(&s.UID), s
+		uids[ref.Key{Namespace: s.Namespace, Name: s.Name}] = (*string)(&s.UID)
+		byUID[string(s.UID)] = s
 	}
 	members := make([]bill.Subscription, len(items))
 	for i := range items {
@@ -77,16 +79,19 @@ func (n *Node) setState(s *v1alpha1.Subscription) {
 	explainedBy := v1alpha1.TypeReady
 	switch {
 	case s.DeletionTimestamp != nil:
-		n.State, explainedBy = Deleting, v1alpha1.TypeDeleting
+		n.State = Deleting
+		explainedBy = v1alpha1.TypeDeleting
 	case s.Status.DeactivatedAt != nil:
-		n.State, explainedBy = bill.Ended, v1alpha1.TypeActive
+		n.State = bill.Ended
+		explainedBy = v1alpha1.TypeActive
 	case s.Status.ActivatedAt != nil:
 		n.State = bill.Active
 	default:
 		n.State = Waiting
 	}
 	c := condition(s.Status.Conditions, explainedBy)
-	n.Reason, n.Message = c.Reason, c.Message
+	n.Reason = c.Reason
+	n.Message = c.Message
 }
 
 func (n *Node) setCost(status v1alpha1.SubscriptionStatus) error {
@@ -97,7 +102,8 @@ func (n *Node) setCost(status v1alpha1.SubscriptionStatus) error {
 		if bucket.Granularity != v1alpha1.CostGranularityMonth {
 			continue
 		}
-		n.Month, n.MixedCurrencies = new(bill.MonthOf(bucket.Start.Time).String()), currency == "mixed"
+		n.Month = new(bill.MonthOf(bucket.Start.Time).String())
+		n.MixedCurrencies = currency == "mixed"
 		if !n.MixedCurrencies {
 			return cmp.Or(n.Cost.Add(currency, bill.Micros(bucket.Current)), n.ProjectedFee.Add(currency, bill.Micros(bucket.Projected)))
 		}

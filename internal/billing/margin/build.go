@@ -57,7 +57,9 @@ func Build(ctx context.Context, snap *report.Snapshot, q Query, now time.Time) (
 		return Report{}, err
 	}
 	r, err := b.report()
-	r.Period, r.Cluster, r.Accrued = q.Period, snap.ClusterID, q.Accrued
+	r.Period = q.Period
+	r.Cluster = snap.ClusterID
+	r.Accrued = q.Accrued
 	return r, err
 }
 

@@ -105,7 +105,8 @@ func (t *table) addRevenue(month bill.Period, e bill.Entry, provisional bill.Mic
 }
 
 func (t *table) addCost(month bill.Period, owner unbilled.CostOwner, version *bill.Version, amount bill.Micros) error {
-	e, customer := bill.Entry{Version: version, Meter: string(owner.Kind), Currency: owner.Currency, Amount: amount}, noSubscription
+	e := bill.Entry{Version: version, Meter: string(owner.Kind), Currency: owner.Currency, Amount: amount}
+	customer := noSubscription
 	if owner.Unknown {
 		customer = notAttributed
 	}
@@ -129,7 +130,8 @@ type hourState struct {
 
 // add counts an hour. One that has not ended cannot be complete, and lacks nothing.
 func (k *knowledge) add(h hourState) {
-	k.cost, k.idle = k.cost || h.Stored, k.idle || h.hasIdle
+	k.cost = k.cost || h.Stored
+	k.idle = k.idle || h.hasIdle
 	k.otherCurrency = k.otherCurrency || h.AssumedCurrency != "" && h.AssumedCurrency != cloudCurrency
 	if !h.ended {
 		return
@@ -163,7 +165,8 @@ func (t *table) addHour(h hourState) {
 		}
 		i := slices.IndexFunc(t.gaps, func(g Gap) bool { return g.Reason == reason && g.To.Equal(h.Start) })
 		if i < 0 {
-			i, t.gaps = len(t.gaps), append(t.gaps, Gap{Period: bill.Period{From: h.Start}, Reason: reason, Message: gapMessages[reason]})
+			i = len(t.gaps)
+			t.gaps = append(t.gaps, Gap{Period: bill.Period{From: h.Start}, Reason: reason, Message: gapMessages[reason]})
 		}
 		t.gaps[i].To = h.Start.Add(hour.Length)
 	}
@@ -177,7 +180,8 @@ func (t *table) report() (Report, error) {
 	r.Total, err = t.total.figures(*t.months[""])
 	for _, row := range slices.SortedFunc(maps.Values(t.rows), t.compare) {
 		figures, rowErr := row.figures(*cmp.Or(t.months[row.keys[bill.ByMonth]], &knowledge{}))
-		r.Items, err = append(r.Items, Item{Figures: figures, Keys: row.keys}), cmp.Or(err, rowErr)
+		r.Items = append(r.Items, Item{Figures: figures, Keys: row.keys})
+		err = cmp.Or(err, rowErr)
 	}
 	return r, err
 }
@@ -185,7 +189,8 @@ func (t *table) report() (Report, error) {
 // compare puts meters in their usual order, and placeholders last.
 func (t *table) compare(a, b *row) int {
 	for _, key := range t.keys {
-		x, y := a.keys[key], b.keys[key]
+		x := a.keys[key]
+		y := b.keys[key]
 		switch {
 		case x == y:
 			continue
@@ -203,10 +208,12 @@ func (t *table) compare(a, b *row) int {
 
 // applies reports whether the row's keys allow a cost and an idle cost.
 func (r *row) applies() (hasCost, hasIdle bool) {
-	hasCost, hasIdle = true, true
+	hasCost = true
+	hasIdle = true
 	for key, value := range r.keys {
 		if ofCustomer(key) {
-			hasCost, hasIdle = hasCost && value != idleCapacity, hasIdle && value == idleCapacity
+			hasCost = hasCost && value != idleCapacity
+			hasIdle = hasIdle && value == idleCapacity
 		} else if name := meter.Name(value); key == bill.ByMeter {
 			hasCost = hasCost && (slices.Contains(cost.Kinds(), name) || slices.Contains(slices.Collect(maps.Values(kindLabels)), value))
 			hasIdle = hasIdle && meter.Lookup(name).Requestable
@@ -225,7 +232,8 @@ func (r *row) figures(k knowledge) (Figures, error) {
 		f.HoursWithoutIdle = 0
 	}
 	if hasCost && k.cost {
-		f.Cost, f.Unbilled = &r.cost, &r.unbilled
+		f.Cost = &r.cost
+		f.Unbilled = &r.unbilled
 	}
 	if hasIdle && k.idle {
 		f.Idle = &r.idle

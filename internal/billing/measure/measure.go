@@ -72,7 +72,8 @@ func (m *Meter) Usage(ctx context.Context, w series.Window, carried map[series.K
 		return counters.Rows(yield)
 	}
 
-	gauges, q := series.NewGauges(m.Definition, w, samples), eachMinute(m.Query, w)
+	gauges := series.NewGauges(m.Definition, w, samples)
+	q := eachMinute(m.Query, w)
 	q.Limit = meter.MaxSeries
 	if err := m.each(ctx, "query", q, gauges.Add); err != nil {
 		return series.Summary{}, err

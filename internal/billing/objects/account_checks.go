@@ -16,7 +16,8 @@ func ValidateAccount(a *v1alpha1.BillingAccount) error {
 	if err := validateNamespaceSelector(&a.Spec.NamespaceSelector); err != nil {
 		return err
 	}
-	limit, sums := decimal.FromMicros(math.MaxInt64), map[v1alpha1.Currency]decimal.Decimal{}
+	limit := decimal.FromMicros(math.MaxInt64)
+	sums := map[v1alpha1.Currency]decimal.Decimal{}
 	for i, c := range a.Spec.Credits {
 		amount, err := decimal.Parse(string(c.Amount))
 		if sums[c.Currency] = sums[c.Currency].Add(amount); err != nil || sums[c.Currency].Cmp(limit) > 0 {

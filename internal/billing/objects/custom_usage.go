@@ -71,7 +71,9 @@ func (u *CustomUsageStream) Err() error { return u.err }
 
 func (u *CustomUsageStream) advance() {
 	series, err, more := u.next()
-	u.pending, u.err, u.done = series, err, !more || err != nil
+	u.pending = series
+	u.err = err
+	u.done = !more || err != nil
 }
 
 // CustomUsage is one hour of a Subscription.

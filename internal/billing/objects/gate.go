@@ -39,13 +39,15 @@ func GateSubscription(s *v1alpha1.Subscription) gate.Subscription {
 	if at := s.Status.DeactivatedAt; at != nil {
 		g.DeactivatedAt = &at.Time
 	}
-	g.StartsAt, g.EndsAt = date(s.Spec.StartsAt), date(s.Spec.EndsAt)
+	g.StartsAt = date(s.Spec.StartsAt)
+	g.EndsAt = date(s.Spec.EndsAt)
 	for i := range s.Status.Conditions {
 		switch c := &s.Status.Conditions[i]; {
 		case c.Type == v1alpha1.TypeActive:
 			g.Orphaned = c.Reason == v1alpha1.ReasonOrphaned
 		case c.Type == v1alpha1.TypeReady && g.ActivatedAt == nil:
-			if g.LastReason = gate.Reason(c.Reason); !g.StartsAt.IsZero() {
+			g.LastReason = gate.Reason(c.Reason)
+			if !g.StartsAt.IsZero() {
 				g.AwaitedStart = gate.ParseAwaitedStart(c.Message)
 			}
 		}

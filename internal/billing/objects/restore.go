@@ -22,7 +22,8 @@ func RestoreCandidate(s *v1alpha1.Subscription) postgres.RestoreCandidate {
 		Labelled: RestoredByVelero(s), RestoredFrom: s.Annotations[v1alpha1.AnnotationRestoredFrom],
 	}
 	if p := s.Spec.Parent; p != nil {
-		c.ParentNamespace, c.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
+		c.ParentNamespace = p.SubscriptionRef.Namespace
+		c.ParentName = p.SubscriptionRef.Name
 	}
 	if at := s.Status.ActivatedAt; at != nil {
 		c.ActivatedAt = at.UTC()

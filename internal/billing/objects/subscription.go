@@ -35,7 +35,8 @@ func LastChargeRunHour(s *v1alpha1.Subscription) *time.Time {
 // they are never active at the same time.
 func Consecutive(a, b *v1alpha1.Subscription) bool {
 	follows := func(next, previous *v1alpha1.Subscription) bool {
-		start, end := next.Spec.StartsAt, previous.Spec.EndsAt
+		start := next.Spec.StartsAt
+		end := previous.Spec.EndsAt
 		if start == nil || end == nil { // The end date may be the next request.
 			return start != nil && next.Status.ActivatedAt == nil && next.Namespace == previous.Namespace && next.Annotations[v1alpha1.AnnotationSucceeds] == previous.Name
 		}

@@ -56,7 +56,8 @@ func SetRecreates(set *v1alpha1.SubscriptionSet, ns metav1.Object, s *v1alpha1.S
 
 // ValidateSet checks what the CRD's schema cannot. The error names the field.
 func ValidateSet(set *v1alpha1.SubscriptionSet) error {
-	m, path := ptr.Deref(set.Spec.Template.Metadata, v1alpha1.TemplateMetadata{}), field.NewPath("spec", "template", "metadata")
+	m := ptr.Deref(set.Spec.Template.Metadata, v1alpha1.TemplateMetadata{})
+	path := field.NewPath("spec", "template", "metadata")
 	errs := slices.Concat(metavalidation.ValidateLabels(m.Labels, path.Child("labels")), apivalidation.ValidateAnnotations(m.Annotations, path.Child("annotations")))
 	return cmp.Or(validateNamespaceSelector(&set.Spec.NamespaceSelector), withExample(errs, "{example.org/team: platform}"))
 }

@@ -46,7 +46,9 @@ func (u *UsageStream) Err() error { return u.err }
 func (u *UsageStream) advance() {
 	for {
 		usage, err, more := u.next()
-		u.pending, u.err, u.done = usage, err, !more || err != nil
+		u.pending = usage
+		u.err = err
+		u.done = !more || err != nil
 		if u.done || usage.SubscriptionIndex >= 0 {
 			return
 		}

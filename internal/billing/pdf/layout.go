@@ -55,7 +55,8 @@ func letterhead(s *statement.Statement) []row {
 	customer := party(column{x: half, width: half}, "Billed to", s.Customer(), to.Address,
 		[2]string{"Account: ", s.AccountName}, [2]string{"Namespace: ", s.Namespace}, [2]string{"Your reference: ", to.Reference}, [2]string{"Cost center: ", to.CostCenter})
 
-	month, issued := bill.MonthNamed(s.Period), "Not issued"
+	month := bill.MonthNamed(s.Period)
+	issued := "Not issued"
 	if s.ClosedAt != nil {
 		issued = s.ClosedAt.UTC().Format("2 Jan 2006")
 	}
@@ -105,7 +106,9 @@ func summary(s *statement.Statement) []row {
 	if len(s.Steps) < 2 {
 		return nil
 	}
-	name, amount, subtotal := column{width: fromRight(1).x}, fromRight(1), fromRight(0)
+	name := column{width: fromRight(1).x}
+	amount := fromRight(1)
+	subtotal := fromRight(0)
 	rows := slices.Concat(heading("Summary"), rowsOf(amount.with(noteStyle, "Amount ("+s.Currency+")"), subtotal.with(noteStyle, "Subtotal ("+s.Currency+")")), space(pt), rule(heavyLine))
 	for _, step := range s.Steps {
 		rows = slices.Concat(rows, rowsOf(name.with(tableStyle, step.Description), amount.with(tableStyle, statement.Grouped(step.Amount)),
@@ -175,7 +178,11 @@ func newTable(s *statement.Statement, printed [][]statement.Row) table {
 		return column{x: end, width: width, right: right}
 	}
 	t := table{position: column{width: max(12*pt, noteStyle.width(strconv.Itoa(len(s.Lines))))}}
-	t.amount, t.price, t.unit, t.quantity, t.dates = next(amount, true), next(price, true), next(unit, false), next(quantity, true), next(dates, false)
+	t.amount = next(amount, true)
+	t.price = next(price, true)
+	t.unit = next(unit, false)
+	t.quantity = next(quantity, true)
+	t.dates = next(dates, false)
 	t.description.x = t.position.width + gutter
 	t.description.width = t.dates.x - gutter - t.description.x
 	return t
@@ -196,9 +203,11 @@ func (t table) head(currency string) []row {
 
 // group returns the heading of the lines of a Subscription, or of the account as a whole.
 func group(l *statement.Line, suffix string) []row {
-	name, offering := "Whole account", ""
+	name := "Whole account"
+	offering := ""
 	if !l.Kind.PerAccount() {
-		name, offering = path.Join(l.LineNamespace, l.Name), "Plan: "+path.Base(l.Offering)
+		name = path.Join(l.LineNamespace, l.Name)
+		offering = "Plan: " + path.Base(l.Offering)
 	}
 	beside := groupStyle.width(name+suffix) + gutter
 	if beside+noteStyle.width(offering) > bodyWidth {
@@ -251,7 +260,8 @@ func lineTable(s *statement.Statement) []row {
 	}
 	t := newTable(s, printed)
 	head := t.head(s.Currency)
-	rows, continued := slices.Concat(heading("Details"), head), head
+	rows := slices.Concat(heading("Details"), head)
+	continued := head
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		if i == 0 || l.UID != s.Lines[i-1].UID {

@@ -61,7 +61,8 @@ func NewPlan(statements ...statement.Statement) (Plan, error) {
 	}
 	p := Plan{statements: statements}
 	for _, s := range statements {
-		if p.Pages += len(pagesOf(s)); p.Pages > maxPages && len(statements) > 1 {
+		p.Pages += len(pagesOf(s))
+		if p.Pages > maxPages && len(statements) > 1 {
 			return Plan{}, bill.Refuse(bill.Blocker{Reason: ReasonTooManyPages, Subject: fmt.Sprint(len(statements), " statements"), Message: fmt.Sprintf(
 				"One PDF would have more than %d pages, which is the limit. Select fewer, or write one file each with kubectl finops statements --dir.", maxPages)})
 		}

@@ -50,7 +50,8 @@ func (s style) wrap(text string, width length) (lines []string) {
 				end = mark + 1
 			}
 		}
-		lines, text = append(lines, text[:end]), strings.TrimPrefix(text[end:], " ")
+		lines = append(lines, text[:end])
+		text = strings.TrimPrefix(text[end:], " ")
 	}
 	return lines
 }
@@ -61,7 +62,8 @@ func (s style) fitting(text string, width length) int {
 	table := widths()[s.font]
 	_, first := utf8.DecodeRuneInString(text)
 	for i, r := range text {
-		if sum += table[r]; sum*s.size/1000 > width {
+		sum += table[r]
+		if sum*s.size/1000 > width {
 			return max(i, first)
 		}
 	}
@@ -118,7 +120,8 @@ func rowsOf(cells ...cell) (rows []row) {
 				}
 				r := &rows[i]
 				r.texts = append(r.texts, placed{paragraph{p.style, line}, x})
-				r.height, r.baseline = max(r.height, p.style.size*13/10), max(r.baseline, p.style.size)
+				r.height = max(r.height, p.style.size*13/10)
+				r.baseline = max(r.baseline, p.style.size)
 				i++
 			}
 		}
@@ -162,10 +165,13 @@ func paginate(rows []row) (pages [][]row) {
 		}
 		run := rows[:n]
 		if used+heightOf(run) > bodyHeight {
-			pages, page = append(pages, page), slices.Clone(run[0].head)
+			pages = append(pages, page)
+			page = slices.Clone(run[0].head)
 			used = heightOf(page)
 		}
-		page, used, rows = append(page, run...), used+heightOf(run), rows[n:]
+		page = append(page, run...)
+		used = used + heightOf(run)
+		rows = rows[n:]
 	}
 	return append(pages, page)
 }

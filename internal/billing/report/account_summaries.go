@@ -113,7 +113,8 @@ func (s *Snapshot) sumAccounts(
 	}
 	for _, c := range failed {
 		account, lookupErr := r.contracts.Addressee(ctx, c.Version.UID, month, month)
-		if err = errors.Join(err, lookupErr); account != nil && all[account.UID] != nil {
+		err = errors.Join(err, lookupErr)
+		if account != nil && all[account.UID] != nil {
 			all[account.UID].Forecast = nil
 		}
 	}
@@ -133,10 +134,13 @@ func (r *entryReader) setBalances(ctx context.Context, month bill.Period, all ma
 			key := contract.CreditKey{AccountUID: uid, ID: c.ID, Currency: c.Currency}
 			granted, overflow := c.Micros()
 			b := CreditBalance{ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: estimated[key]}
-			if b.Balance = max(0, bill.Micros(granted)-b.Drawn-b.Estimated); c.EndsBefore(month) {
-				b.Expired, b.Balance = b.Balance, 0
+			b.Balance = max(0, bill.Micros(granted)-b.Drawn-b.Estimated)
+			if c.EndsBefore(month) {
+				b.Expired = b.Balance
+				b.Balance = 0
 			}
-			a.Credits, err = append(a.Credits, b), errors.Join(err, overflow)
+			a.Credits = append(a.Credits, b)
+			err = errors.Join(err, overflow)
 		}
 	}
 	return err

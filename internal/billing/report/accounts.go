@@ -26,7 +26,10 @@ func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
 		if err := json.Unmarshal(v.Spec, a); err != nil {
 			return nil, fmt.Errorf("cannot read BillingAccount %s: %w", v.Name, err)
 		}
-		a.UID, a.Name, a.CreatedAt, a.DeletedAt = v.UID, v.Name, v.CreatedAt, v.DeletedAt
+		a.UID = v.UID
+		a.Name = v.Name
+		a.CreatedAt = v.CreatedAt
+		a.DeletedAt = v.DeletedAt
 	}
 	return accounts, err
 }
@@ -97,10 +100,13 @@ func (c *Contracts) readParties(ctx context.Context) error {
 			p = &party{namespace: intern(r.Namespace + "/" + r.NamespaceUID)}
 			c.parties[r.UID] = p
 		}
-		p.offering, p.offeringUID, p.deactivatedAt = intern(r.Offering), intern(cmp.Or(r.OfferingUID, p.offeringUID)), r.DeactivatedAt
+		p.offering = intern(r.Offering)
+		p.offeringUID = intern(cmp.Or(r.OfferingUID, p.offeringUID))
+		p.deactivatedAt = r.DeactivatedAt
 		// A collector cannot read namespaces, and a deleted namespace has no labels.
 		if len(labels) > 0 {
-			p.labels, c.latestLabels[p.namespace] = append(p.labels, labelsFrom{r.ValidFrom, labels}), labels
+			p.labels = append(p.labels, labelsFrom{r.ValidFrom, labels})
+			c.latestLabels[p.namespace] = labels
 		}
 		return nil
 	})
@@ -129,7 +135,8 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 			return nil, err
 		}
 		if record != nil {
-			m.Record, recorded = *record, true
+			m.Record = *record
+			recorded = true
 		}
 	}
 	for i := 0; !recorded && i < len(c.accounts); i++ {
@@ -145,7 +152,9 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 	if m.Namespaces == nil {
 		m.Namespaces = map[string]string{}
 	}
-	m.Period, m.index, c.months[month.String()] = month, contract.NewIndex(m.Accounts), m
+	c.months[month.String()] = m
+	m.index = contract.NewIndex(m.Accounts)
+	m.Period = month
 	return m, nil
 }
 
@@ -166,7 +175,8 @@ func (c *Contracts) accountOf(m *membership, uid string) string {
 		}
 	}
 	if found := m.index.Accounts(candidate, m.Period); len(found) > 0 {
-		if account = found[0].UID; len(found) > 1 && !m.closed { // Recorded selectors cannot be corrected.
+		account = found[0].UID
+		if len(found) > 1 && !m.closed { // Recorded selectors cannot be corrected.
 			m.shared[uid] = found
 		}
 	}

@@ -80,7 +80,8 @@ func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[str
 	q := r.snapshot.Query("the sums of the fees", sqlFile("fee_sums"), pgx.NamedArgs{"uids": r.uids, "since": since})
 	err = postgres.Each(ctx, r.snapshot.Tx, q, func(row *feeSum) error {
 		s := *row
-		if s.Hours.Bytes = slices.Clone(s.Hours.Bytes); s.Currency == "" || s.Currency == bill.UnknownCurrency {
+		s.Hours.Bytes = slices.Clone(s.Hours.Bytes)
+		if s.Currency == "" || s.Currency == bill.UnknownCurrency {
 			s.Currency = cmp.Or(closed.covering(bill.MonthOf(s.Month)).AssumedCurrency, bill.UnknownCurrency)
 		}
 		sums[s.UID] = append(sums[s.UID], s)
@@ -116,7 +117,8 @@ func (s *Snapshot) offeringFees(ctx context.Context) (map[offeringRef]*offeringF
 				fee = &offeringFee{terms, o.Currency}
 			}
 		}
-		fees[offeringRef{o.Namespace, o.Name, o.UID}], fees[offeringRef{o.Namespace, o.Name, ""}] = fee, fee
+		fees[offeringRef{o.Namespace, o.Name, o.UID}] = fee
+		fees[offeringRef{o.Namespace, o.Name, ""}] = fee
 		return nil
 	})
 }
@@ -142,7 +144,8 @@ func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums)
 		if r.versions[newest] == nil {
 			return missingVersion(newest)
 		}
-		uid, offered := r.versions[newest].UID, offerings[offeringRef{s.Namespace, s.Name, s.UID}]
+		uid := r.versions[newest].UID
+		offered := offerings[offeringRef{s.Namespace, s.Name, s.UID}]
 		if offered == nil || s.ActivatedAt.IsZero() || s.Released && sums[uid] == nil {
 			return nil
 		}
@@ -169,7 +172,8 @@ func (r *entryReader) readFeeProgress(ctx context.Context, sums map[string]feeSu
 	q := r.snapshot.Query("the watermarks", sqlFile("fee_watermarks"), pgx.NamedArgs{"uids": r.uids})
 	err := postgres.Each(ctx, r.snapshot.Tx, q, func(w *feeHour) error {
 		if fee := r.fees[w.UID]; fee != nil {
-			fee.FinalEnd, fee.ChargedEnd = w.Hour.Add(hour.Length), w.Hour.Add(hour.Length)
+			fee.FinalEnd = w.Hour.Add(hour.Length)
+			fee.ChargedEnd = w.Hour.Add(hour.Length)
 		}
 		return nil
 	})
@@ -185,9 +189,11 @@ func (r *entryReader) readFeeProgress(ctx context.Context, sums map[string]feeSu
 		switch start := latest.lastHour(); {
 		case start.Before(fee.FinalEnd):
 		case latest.Final: // After the watermark, this is a closing fee.
-			fee.FinalEnd, fee.ChargedEnd = start.Add(hour.Length), start.Add(hour.Length)
+			fee.FinalEnd = start.Add(hour.Length)
+			fee.ChargedEnd = start.Add(hour.Length)
 		default: // Unless it has ticks, this is the hour in progress.
-			if fee.ChargedEnd = start; latest.HasTicks {
+			fee.ChargedEnd = start
+			if latest.HasTicks {
 				mayTick[uid] = start.UTC()
 			}
 		}

@@ -40,7 +40,8 @@ func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more
 	if err != nil {
 		return err
 	}
-	r.accountUID, r.withAccounts = accountUID, true
+	r.accountUID = accountUID
+	r.withAccounts = true
 	r.uids, err = r.contracts.Members(ctx, accountUID, slices.Concat(open, changed, charged, more)...)
 	return err
 }
@@ -120,7 +121,9 @@ func (r *entryReader) address(ctx context.Context, e *bill.Entry) (selected bool
 	key := accountVersion{e.Version, account.UID}
 	if r.inAccount[key] == nil {
 		v := *cmp.Or(e.Version, &bill.Version{Cluster: r.snapshot.ClusterID})
-		v.Account, v.AccountUID, r.inAccount[key] = account.Name, account.UID, &v
+		v.Account = account.Name
+		v.AccountUID = account.UID
+		r.inAccount[key] = &v
 	}
 	e.Version = r.inAccount[key]
 	return r.accountUID == "" || r.accountUID == account.UID, nil

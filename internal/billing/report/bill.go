@@ -51,7 +51,8 @@ func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 	}
 	var err error
 	if e.Estimated {
-		s.IdlePending, s.ContractsPending = s.IdlePending || e.Kind == "", s.ContractsPending || e.Kind != ""
+		s.IdlePending = s.IdlePending || e.Kind == ""
+		s.ContractsPending = s.ContractsPending || e.Kind != ""
 		err = s.Estimated.Add(e.Currency, e.Amount)
 	}
 	if e.Concerns != "" && e.Concerns < bill.MonthOf(e.Time).String() {
@@ -137,7 +138,9 @@ func (o ownSums) clone() ownSums {
 
 // Bill returns the selected entries as a tree. Its errors are those of Entries.
 func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
-	actual, expected, accounts := ownSums{}, ownSums{}, accountItems{}
+	actual := ownSums{}
+	expected := ownSums{}
+	accounts := accountItems{}
 	r, err := s.selectEntries(ctx, q)
 	if err != nil {
 		return Bill{}, err
@@ -161,7 +164,8 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 		b.Items, err = bill.Items(tree, actual)
 		return b, err
 	}
-	budgets, spent := map[string]bill.Budget{}, actual.clone()
+	budgets := map[string]bill.Budget{}
+	spent := actual.clone()
 	for _, c := range chargeables {
 		if c.budget != nil {
 			budgets[c.Version.UID] = *c.budget

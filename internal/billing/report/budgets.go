@@ -30,7 +30,8 @@ func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets 
 	if err != nil {
 		return nil, err
 	}
-	actual, expected := ownSums{}, ownSums{}
+	actual := ownSums{}
+	expected := ownSums{}
 	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
 		return errors.Join(actual.add(e), expecting(expected.add)(e, provisional))
 	})

@@ -63,7 +63,8 @@ type ChargeReader struct {
 }
 
 func (r ChargeReader) args(args pgx.NamedArgs) pgx.NamedArgs {
-	args["priced"], args["unweighed"] = r.Priced, r.Unweighed
+	args["priced"] = r.Priced
+	args["unweighed"] = r.Unweighed
 	if r.Priced {
 		args["unweighed"] = []meter.Name{}
 	}
@@ -89,7 +90,8 @@ func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []strin
 }
 
 func (r ChargeReader) month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
-	s, args := r.Snapshot, r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})
+	s := r.Snapshot
+	args := r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})
 	if r.checked {
 		covered, err := postgres.One[bool](ctx, s.Tx, s.Query("the number of charges", sqlFile("sums_cover_rows"), args))
 		if err != nil {
@@ -137,7 +139,8 @@ func (r ChargeReader) SplitPrices(ctx context.Context, sums []ChargeSum) ([]Char
 		}
 		h, seen := hours[c.UID]
 		if !seen || c.First.Before(h.FirstHour) {
-			h.UID, h.FirstHour = c.UID, c.First
+			h.UID = c.UID
+			h.FirstHour = c.First
 		}
 		if c.Last.After(h.LastHour) {
 			h.LastHour = c.Last
@@ -163,9 +166,13 @@ func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, only 
 	if len(within) == 0 {
 		return nil, nil
 	}
-	uids, first, last := make([]string, len(within)), make([]time.Time, len(within)), make([]time.Time, len(within))
+	uids := make([]string, len(within))
+	first := make([]time.Time, len(within))
+	last := make([]time.Time, len(within))
 	for i, h := range within {
-		uids[i], first[i], last[i] = h.UID, h.FirstHour, h.LastHour
+		uids[i] = h.UID
+		first[i] = h.FirstHour
+		last[i] = h.LastHour
 	}
 	return postgres.All[ChargeSum](ctx, r.Snapshot.Tx, r.Snapshot.Query("the charges", sqlFile("sum_hours"),
 		r.args(pgx.NamedArgs{"uids": uids, "first": first, "last": last, "only": only})))

@@ -53,7 +53,8 @@ func (r *entryReader) representatives(ctx context.Context, month bill.Period) (f
 		if v == last {
 			return result
 		}
-		last, result = v, v
+		last = v
+		result = v
 		if r.cohorts != nil && !r.cohorts.moved[v.UID] {
 			key := [2]string{v.Cohort(r.cohorts.keys), accountOf(v.UID)}
 			if first[key] == nil {

@@ -26,7 +26,8 @@ type recordLocation struct {
 
 // readRecord returns how the newest close that settled a closed month applied its contracts, or nil.
 func (c *Contracts) readRecord(ctx context.Context, month bill.Period) (*contract.Record, error) {
-	s, what := c.snapshot, "the contracts of "+month.String()
+	s := c.snapshot
+	what := "the contracts of " + month.String()
 	if c.records.byMonth == nil || month.From.Before(c.records.from) {
 		index := recordIndex{from: month.From, byMonth: map[int64]recordLocation{}}
 		q := s.Query(what, sqlFile("contract_records"), pgx.NamedArgs{"from": month.From, "through": c.closes[len(c.closes)-1].Period})

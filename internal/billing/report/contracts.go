@@ -206,7 +206,8 @@ func (c *Contracts) layers(ctx context.Context, month *settlement.Contract, reco
 	inEffect := []string{}
 	for i := range all {
 		if !recorded || slices.Contains(month.Reratings, all[i].ID) {
-			layers, inEffect = append(layers, &all[i].Layer), append(inEffect, all[i].ID)
+			layers = append(layers, &all[i].Layer)
+			inEffect = append(inEffect, all[i].ID)
 		}
 	}
 	month.Reratings = inEffect
@@ -305,7 +306,8 @@ func (c *Contracts) balances(ctx context.Context) (map[contract.CreditKey]money.
 		for _, credit := range c.accounts[i].Credits {
 			key := contract.CreditKey{AccountUID: c.accounts[i].UID, ID: credit.ID, Currency: credit.Currency}
 			granted, overflow := credit.Micros()
-			balances[key], err = granted-drawn[key], cmp.Or(err, overflow)
+			balances[key] = granted - drawn[key]
+			err = cmp.Or(err, overflow)
 		}
 	}
 	return balances, err
@@ -322,11 +324,13 @@ func (c *Contracts) Attach(ctx context.Context, months []settlement.Month, last 
 		}
 	}
 	for _, period := range append(periods, last.Period) {
-		m, q := settlement.Month{Record: settlement.Record{Period: period}}, last
+		m := settlement.Month{Record: settlement.Record{Period: period}}
+		q := last
 		if i := slices.IndexFunc(months, func(m settlement.Month) bool { return m.Period.From.Equal(period.From) }); i >= 0 {
 			m = months[i]
 		}
-		if q.Period = period; period != last.Period {
+		q.Period = period
+		if period != last.Period {
 			q.Charges = nil
 		}
 		if m.Contract, err = c.Month(ctx, q); err != nil {
@@ -365,7 +369,9 @@ func (c *Contracts) bound(ctx context.Context, month bill.Period, selected []str
 	if err != nil {
 		return nil, err
 	}
-	hasTerms, isSelected, uids := map[string]bool{}, setOf(selected), []string{}
+	hasTerms := map[string]bool{}
+	isSelected := setOf(selected)
+	uids := []string{}
 	for i := range m.Accounts {
 		if a := &m.Accounts[i]; len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0 {
 			hasTerms[a.UID] = true
@@ -388,7 +394,8 @@ func (c *Contracts) Neighbors(uids []string) []string {
 	if uids == nil {
 		return nil
 	}
-	namespaces, all := map[string]bool{}, []string{}
+	namespaces := map[string]bool{}
+	all := []string{}
 	for _, uid := range uids {
 		if p := c.parties[uid]; p != nil {
 			namespaces[p.namespace] = true

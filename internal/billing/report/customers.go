@@ -36,7 +36,8 @@ func (a accountSums) before(next func(bill.Entry) error) func(bill.Entry) error 
 
 // summarizeWithCustomers is summarize that also sets Customers.
 func (r *entryReader) summarizeWithCustomers(ctx context.Context, add, addForecast func(bill.Entry) error) (Summary, []chargeable, error) {
-	actual, expected := accountSums{}, accountSums{}
+	actual := accountSums{}
+	expected := accountSums{}
 	summary, chargeables, err := r.summarize(ctx, actual.before(add), expected.before(addForecast))
 	if err == nil {
 		summary.Customers, err = r.customers(actual, expected)
@@ -63,7 +64,8 @@ func (r *entryReader) customers(actual, expected accountSums) (all []Customer, e
 		if a.Budget != nil && r.query.Forecast && a.DeletedAt.IsZero() {
 			amount, overflow := a.Budget.Micros()
 			budget := bill.Budget{Amount: bill.Micros(amount), Currency: a.Budget.Currency}
-			c.Budget, err = new(budget.Check(actual[a.UID], expected[a.UID])), errors.Join(err, overflow)
+			c.Budget = new(budget.Check(actual[a.UID], expected[a.UID]))
+			err = errors.Join(err, overflow)
 		}
 		if _, listed := actual[a.UID]; c.Budget != nil || listed && c.Name != "" {
 			all = append(all, c)
@@ -82,7 +84,8 @@ func mergeNamesakes(all []Customer) (merged []Customer) {
 			continue
 		}
 		last := &merged[len(merged)-1]
-		if last.Budget = cmp.Or(last.Budget, c.Budget); last.Name != c.Name {
+		last.Budget = cmp.Or(last.Budget, c.Budget)
+		if last.Name != c.Name {
 			last.Name = ""
 		}
 	}

@@ -51,9 +51,13 @@ func (s *Snapshot) schedule(ctx context.Context) (schedule, error) {
 
 func (d *datedMember) member(rules gate.Rules) (timeline.Member, error) {
 	o := &v1alpha1.Subscription{Spec: d.Spec}
-	o.Namespace, o.Name = d.Namespace, d.Name
+	o.Namespace = d.Namespace
+	o.Name = d.Name
 	in := gate.Input{Self: objects.GateSubscription(o), Rules: rules, Offering: gate.Gone[gate.Offering](), Recorded: gate.Gone[gate.Recorded]()}
-	in.Self.UID, in.Self.Root, in.Self.ActivatedAt, in.Self.DeactivatedAt = d.UID, d.Root, d.ActivatedAt, d.DeactivatedAt
+	in.Self.UID = d.UID
+	in.Self.Root = d.Root
+	in.Self.ActivatedAt = d.ActivatedAt
+	in.Self.DeactivatedAt = d.DeactivatedAt
 	if d.OfferingSpec != nil {
 		recorded, err := objects.GateRecorded("", d.OfferingSpec)
 		if err != nil {

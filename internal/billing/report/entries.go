@@ -130,7 +130,8 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 		return nil, err
 	}
 	r := &entryReader{snapshot: s, query: q, uids: uids, versions: versions, withAccounts: uids == nil, inAccount: map[accountVersion]*bill.Version{}}
-	if r.period = q.Period; q.Accrued {
+	r.period = q.Period
+	if q.Accrued {
 		r.query.Period.From = bill.MonthOf(q.Period.From).From
 	}
 	if r.contracts, err = s.newContracts(ctx, nil, r.namesAccounts()); err != nil || q.Account == "" {
@@ -141,9 +142,11 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 
 func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
 	if bill.ByOrigin(r.query.By) {
-		r.origins, visit = newOriginReader(r), withOrigin(visit, func(bill.Entry) bill.Origin { return bill.Fees })
+		r.origins = newOriginReader(r)
+		visit = withOrigin(visit, func(bill.Entry) bill.Origin { return bill.Fees })
 	}
-	if visit = r.months.SkipDropped(visit); r.query.Accrued {
+	visit = r.months.SkipDropped(visit)
+	if r.query.Accrued {
 		return r.readAccrued(ctx, visit)
 	}
 	if err := r.readMonthly(ctx, visit); err != nil {

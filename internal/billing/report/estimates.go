@@ -80,10 +80,12 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) err
 
 // visitLines visits the selected lines that the period bills.
 func (r *entryReader) visitLines(lines []settlement.Line, visit func(bill.Entry) error) error {
-	p, selected := r.estimatedPeriod(), setOf(r.uids)
+	p := r.estimatedPeriod()
+	selected := setOf(r.uids)
 	for _, l := range lines {
 		e := l.Entry(r.versions[l.VersionID])
-		if e.Estimated = true; e.Time.Before(r.estimate.firstOpen) {
+		e.Estimated = true
+		if e.Time.Before(r.estimate.firstOpen) {
 			e.Time = r.estimate.firstOpen
 		}
 		if e.Time.Before(p.From) || !r.withAccounts && (l.AccountUID != "" || !selected[l.UID]) {
@@ -163,7 +165,8 @@ func withoutMinimums(accounts []contract.Account) []contract.Account {
 // monthsToEstimate returns the open months of the bill that may have anything to settle, and
 // the earlier ones that may draw on the same credits.
 func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.Period, error) {
-	p, first := r.estimatedPeriod(), all.firstOpen()
+	p := r.estimatedPeriod()
+	first := all.firstOpen()
 	if !p.From.Before(p.To) || !first.Before(p.To) {
 		return nil, nil
 	}
@@ -214,7 +217,8 @@ func (s *Snapshot) bookedMonths(ctx context.Context, p bill.Period) (months []bi
 // parts, without the estimates of contracts, which forecastContracts replaces.
 func expecting(expect func(bill.Entry) error) entryVisitor {
 	return func(e bill.Entry, provisional bill.Micros) error {
-		if e.Amount -= provisional; e.Estimated && e.Kind != "" {
+		e.Amount -= provisional
+		if e.Estimated && e.Kind != "" {
 			return nil
 		}
 		return expect(e)
@@ -260,7 +264,8 @@ func (r *entryReader) forecastContracts(ctx context.Context, expect func(bill.En
 		}
 		months[i].Contract = r.contracts.Propose(m.Contract, nil, more)
 	}
-	r.estimate.charges, r.estimate.projected = nil, nil
+	r.estimate.charges = nil
+	r.estimate.projected = nil
 	settled, err := settlement.Settle(nil, months...)
 	if err != nil {
 		return err
@@ -286,13 +291,16 @@ func (r *entryReader) projectedLines() []settlement.Line {
 		Quantity decimal.Decimal
 	}
 	lines := make([]settlement.Line, 0, len(r.estimate.projected))
-	sums, selected, newest := map[source]total{}, setOf(r.uids), map[string]int64{}
+	sums := map[source]total{}
+	selected := setOf(r.uids)
+	newest := map[string]int64{}
 	for i := range r.estimate.charges {
 		l := r.estimate.charges[i].Line("")
 		key := source{l.UID, l.Meter, l.Currency}
 		sums[key] = total{Amount: sums[key].Amount + l.Amount, Quantity: sums[key].Quantity.Add(l.Quantity)}
 		if !r.estimate.charges[i].Final && (selected == nil || selected[l.UID]) {
-			l.Amount, l.Quantity = -l.Amount, decimal.Decimal{}.Sub(l.Quantity)
+			l.Amount = -l.Amount
+			l.Quantity = decimal.Decimal{}.Sub(l.Quantity)
 			lines = append(lines, l)
 		}
 	}

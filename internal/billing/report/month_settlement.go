@@ -50,7 +50,8 @@ func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Pe
 		return MonthSettlement{}, err
 	}
 	settled, err := r.settleMonth(ctx, account.UID)
-	settled.Account.UID, settled.Account.Name = account.UID, account.Name
+	settled.Account.UID = account.UID
+	settled.Account.Name = account.Name
 	return settled, err
 }
 
@@ -69,7 +70,8 @@ func (s *Snapshot) SettleSubscription(ctx context.Context, uid string, month bil
 	if r.versions, err = s.Versions(ctx, nil); err != nil {
 		return MonthSettlement{}, err
 	}
-	accountUID, partial := contracts.accountOf(m, uid), !s.Scope.All() || s.Scope.NoAccounts
+	accountUID := contracts.accountOf(m, uid)
+	partial := !s.Scope.All() || s.Scope.NoAccounts
 	if accountUID != "" && !partial {
 		if err := r.selectMembers(ctx, accountUID, month); err != nil {
 			return MonthSettlement{}, err
@@ -100,7 +102,8 @@ func (r *entryReader) settleMonth(ctx context.Context, accountUID string) (Month
 		return s, err
 	}
 	// The result has only the contract lines that are not booked yet, and Due has all.
-	own, members := result.Contracts[len(result.Contracts)-1], r.contracts.months[month.String()]
+	own := result.Contracts[len(result.Contracts)-1]
+	members := r.contracts.months[month.String()]
 	s.Lines = slices.DeleteFunc(result.Lines, func(l settlement.Line) bool { return l.Kind.Contractual() || l.Period != month.String() })
 	s.Lines = slices.DeleteFunc(append(s.Lines, own.Due...), func(l settlement.Line) bool {
 		if l.Kind == statement.Shortfall || l.Kind == statement.Prepaid {

@@ -17,7 +17,8 @@ func Open(ctx context.Context, config *postgres.Config, aggregation string) (*St
 	if err != nil {
 		return nil, nil, err
 	}
-	config.Schema, config.Owner.ClusterID = use.Schema, use.ClusterID
+	config.Schema = use.Schema
+	config.Owner.ClusterID = use.ClusterID
 	pool, err := postgres.NewPool(ctx, *config)
 	if err != nil {
 		return nil, unused, err

@@ -68,7 +68,9 @@ func (o *originReader) readSpans(ctx context.Context, day bill.Period) ([]*charg
 	var spans []*chargedSpan
 	byVersions := map[[2]int64]*chargedSpan{}
 	for _, c := range charges {
-		key, version, terms := [2]int64{c.VersionID, c.OfferingVersionID}, r.versions[c.VersionID], o.terms[c.OfferingVersionID]
+		key := [2]int64{c.VersionID, c.OfferingVersionID}
+		version := r.versions[c.VersionID]
+		terms := o.terms[c.OfferingVersionID]
 		if version == nil {
 			continue // Reading the entries reports it.
 		}
@@ -77,7 +79,8 @@ func (o *originReader) readSpans(ctx context.Context, day bill.Period) ([]*charg
 			s = &chargedSpan{version: version, builtIn: terms.Meters, usage: map[meter.Name]map[int64]weights{}, CustomSubscription: postgres.CustomSubscription{
 				UID: version.UID, VersionID: c.VersionID, Active: o.active[version.UID], Hours: postgres.Hours{First: c.First}, Meters: terms.Custom,
 			}}
-			spans, byVersions[key] = append(spans, s), s
+			spans = append(spans, s)
+			byVersions[key] = s
 		}
 		if c.First.Before(s.Hours.First) {
 			s.Hours.First = c.First
@@ -115,7 +118,8 @@ func (o *originReader) readTerms(ctx context.Context, charges []usageCharge) err
 	for i := range charges {
 		id := charges[i].OfferingVersionID
 		if _, known := o.terms[id]; !known {
-			unknown, o.terms[id] = append(unknown, id), charge.Terms{}
+			unknown = append(unknown, id)
+			o.terms[id] = charge.Terms{}
 		}
 	}
 	if len(unknown) == 0 {

@@ -115,7 +115,9 @@ func (o *originReader) readCharges(ctx context.Context, day bill.Period, visit e
 			ws = shares[chargeKey{e.Version, source, bill.UnknownCurrency}]
 		}
 		for _, part := range ws.divide(e.Amount, bill.UsageNotStored) {
-			if e.Origin, e.Amount = part.origin, bill.Micros(part.value.Int64()); part.hidden {
+			e.Origin = part.origin
+			e.Amount = bill.Micros(part.value.Int64())
+			if part.hidden {
 				e.Origin = bill.OtherNamespaces
 			}
 			if e.Amount == 0 {

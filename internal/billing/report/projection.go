@@ -77,9 +77,13 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 	q := r.snapshot.Query("the terms of the Subscriptions", sqlFile("forecast_terms"), pgx.NamedArgs{"uids": r.uids, "starting": dates.starting()})
 	err = postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
 		c := chargeable{sharesIdle: s.SharesIdle}
-		c.Version, c.Active, c.FinalEnd, c.FeeCurrency = r.versions[s.ID], s.ActivePeriod, s.FinalEnd, s.FeeCurrency
+		c.Version = r.versions[s.ID]
+		c.Active = s.ActivePeriod
+		c.FinalEnd = s.FinalEnd
+		c.FeeCurrency = s.FeeCurrency
 		c.Active = dates.apply(c.Version.UID, c.Active, c.FinalEnd)
-		c.ChargedEnd, c.Idle = s.ChargedEnd, r.shares[c.Version.UID]
+		c.ChargedEnd = s.ChargedEnd
+		c.Idle = r.shares[c.Version.UID]
 		if s.Budget != nil {
 			c.budget = &bill.Budget{Amount: bill.Micros(s.Budget.AmountMicros), Currency: s.Budget.Currency}
 		}
@@ -100,7 +104,9 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 
 // readSamples sets the usage of each Subscription that has enough final hours.
 func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
-	samples, sampled := map[string]*sample{}, map[time.Time]*sumQuery{} // By month.
+	// By month.
+	samples := map[string]*sample{}
+	sampled := map[time.Time]*sumQuery{}
 	for i := range all {
 		p, sufficient := all[i].Sample()
 		if !sufficient {
@@ -112,7 +118,9 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		for _, days := range wholeDays(p).Split(false) {
 			month := bill.MonthOf(days.From).From
 			q := cmp.Or(sampled[month], &sumQuery{days: days, usageOnly: true})
-			q.days, q.uids, sampled[month] = q.days.Including(days), append(q.uids, uid), q
+			sampled[month] = q
+			q.uids = append(q.uids, uid)
+			q.days = q.days.Including(days)
 		}
 	}
 	for _, q := range sampled {
@@ -162,7 +170,9 @@ func (r *entryReader) readSampleEdges(ctx context.Context, samples map[string]*s
 		s := samples[uid]
 		for _, edge := range []bill.Period{{From: s.hours.From, To: s.days.From}, {From: s.days.To, To: s.hours.To}} {
 			if edge.From.Before(edge.To) {
-				uids, from, to = append(uids, uid), append(from, edge.From), append(to, edge.To)
+				uids = append(uids, uid)
+				from = append(from, edge.From)
+				to = append(to, edge.To)
 			}
 		}
 	}

@@ -108,7 +108,8 @@ func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest
 	summed := s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{"months": starts, "uids": uids, "last_month": last, "hours": int(end.Sub(last).Hours())})
 	err = postgres.Each(ctx, s.Tx, summed, func(month *time.Time) error {
 		if days := wholeDays(gap.Within(bill.MonthOf(*month))); days.From.Before(days.To) {
-			rest, gap.From = append(rest, bill.Period{From: gap.From, To: days.From}), days.To
+			rest = append(rest, bill.Period{From: gap.From, To: days.From})
+			gap.From = days.To
 		}
 		return nil
 	})

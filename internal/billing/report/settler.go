@@ -38,10 +38,12 @@ func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[i
 		Name   string
 		Shares bool
 	}
-	t, names := &Settler{snapshot: s, uids: uids, versions: versions, sharing: map[int64]bool{}}, map[string]bool{}
+	t := &Settler{snapshot: s, uids: uids, versions: versions, sharing: map[int64]bool{}}
+	names := map[string]bool{}
 	q := s.Query("the Offerings that share idle cost", sqlFile("sharing_offerings"), pgx.NamedArgs{"proposed": proposed})
 	err := postgres.Each(ctx, s.Tx, q, func(o *offering) error {
-		t.sharing[o.ID], names[o.Name] = o.Shares, true
+		t.sharing[o.ID] = o.Shares
+		names[o.Name] = true
 		return nil
 	})
 	selected := setOf(t.uids)
@@ -96,7 +98,8 @@ func (t *Settler) charge(stored *postgres.IdleCharge) settlement.Charge {
 		c.Charged = rerating.RateOf(book, stored.Meter)
 	}
 	if v := t.versions[stored.VersionID]; v != nil {
-		c.UID, c.Offering = v.UID, v.Offering
+		c.UID = v.UID
+		c.Offering = v.Offering
 	}
 	return c
 }
@@ -129,7 +132,8 @@ func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Mo
 	if err != nil {
 		return m, err
 	}
-	m.Waived, m.Monthly = undo.voids(idle.ID(month)), format == statement.MonthlyIdleFormat
+	m.Waived = undo.voids(idle.ID(month))
+	m.Monthly = format == statement.MonthlyIdleFormat
 	err = t.addHistory(ctx, &m, func(id string) bool { return !undo.voids(id) }, nil)
 	return m, err
 }
@@ -161,7 +165,8 @@ func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect 
 		if !inEffect(r.ID) {
 			continue
 		}
-		m.Reratings, m.Layers = append(m.Reratings, r.ID), append(m.Layers, &r.Layer)
+		m.Reratings = append(m.Reratings, r.ID)
+		m.Layers = append(m.Layers, &r.Layer)
 		if r.HasQuantities {
 			quantities, err := postgres.ReratedQuantities(ctx, s.Tx, s.ClusterID, r.ID)
 			if err != nil {

@@ -78,10 +78,12 @@ func (s *Snapshot) liveSubscriptions(ctx context.Context) (namespaces map[string
 // it returns the last.
 func (s *Snapshot) liveAccounts(ctx context.Context) (map[string]*AccountSummary, error) {
 	recorded, err := s.Accounts(ctx)
-	accounts, named := map[string]*AccountSummary{}, map[string]bool{}
+	accounts := map[string]*AccountSummary{}
+	named := map[string]bool{}
 	for _, a := range slices.Backward(recorded) {
 		if a.DeletedAt.IsZero() && !named[a.Name] {
-			accounts[a.UID], named[a.Name] = &AccountSummary{Account: a}, true
+			accounts[a.UID] = &AccountSummary{Account: a}
+			named[a.Name] = true
 		}
 	}
 	return accounts, err
@@ -93,7 +95,8 @@ func (s *Snapshot) checkSubscriptions(ctx context.Context, contracts *Contracts,
 	if len(budgeted) == 0 {
 		return nil, nil
 	}
-	all, budgets := make([]spending.Subscription, len(budgeted)), make(map[string]bill.Budget, len(budgeted))
+	all := make([]spending.Subscription, len(budgeted))
+	budgets := make(map[string]bill.Budget, len(budgeted))
 	for i, b := range budgeted {
 		budgets[b.UID] = bill.Budget{Amount: bill.Micros(b.Budget.AmountMicros), Currency: b.Budget.Currency}
 		all[i] = spending.Subscription{Account: spending.OfNamespace(b.Namespace), Namespace: b.Namespace, Name: b.Name}

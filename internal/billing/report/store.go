@@ -129,7 +129,8 @@ func (s *Store) Check(ctx context.Context, schema string) error {
 // Cluster returns a Snapshot of the same transaction that is not limited to a scope.
 func (s *Snapshot) Cluster() *Snapshot {
 	cluster := *s
-	cluster.Scope, cluster.owned = Scope{}, nil
+	cluster.Scope = Scope{}
+	cluster.owned = nil
 	return &cluster
 }
 

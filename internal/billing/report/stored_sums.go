@@ -33,7 +33,8 @@ type storedSum struct {
 // eachDay calls visit with the index and the amount of each requested day of p that has a
 // charge. p consists of whole days, and can exceed the month.
 func (s *storedSum) eachDay(p bill.Period, visit func(day int, amount money.Micros) error) error {
-	first, end := max(s.firstDay, int(p.From.Sub(s.Month)/dayLength)), min(s.firstDay+len(s.Daily), int(p.To.Sub(s.Month)/dayLength))
+	first := max(s.firstDay, int(p.From.Sub(s.Month)/dayLength))
+	end := min(s.firstDay+len(s.Daily), int(p.To.Sub(s.Month)/dayLength))
 	for day := first; day < end; day++ {
 		if !s.hasDay(day) {
 			continue
@@ -73,7 +74,8 @@ func (s *Snapshot) eachSum(ctx context.Context, q sumQuery, visit func(*storedSu
 		"month": month, "first_day": firstDay + 1, "last_day": int(q.days.To.Sub(month) / dayLength),
 		"uids": q.uids, "final_only": q.finalOnly, "usage_only": q.usageOnly,
 	}), func(sum *storedSum) error {
-		sum.Month, sum.firstDay = month, firstDay
+		sum.Month = month
+		sum.firstDay = firstDay
 		return visit(sum)
 	})
 }
@@ -95,7 +97,8 @@ func (s *Snapshot) summedMonths(ctx context.Context, p bill.Period) (months []bi
 		if err != nil || month.From.IsZero() {
 			return months, err
 		}
-		months, p.From = append(months, month), month.To
+		months = append(months, month)
+		p.From = month.To
 	}
 	return months, nil
 }
@@ -114,7 +117,8 @@ func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partR
 		part := p.Within(month)
 		days := wholeDays(part)
 		if r.origins != nil { // They follow from the rows.
-			days.From, days.To = part.To, part.To
+			days.From = part.To
+			days.To = part.To
 		}
 		err = r.readHours(ctx, bill.Period{From: part.From, To: days.From}, each)
 		if err == nil && days.From.Before(days.To) {
@@ -169,7 +173,8 @@ func (b *bucket) add(position int, key sumKey, s *storedSum, amount money.Micros
 		b.amounts = append(b.amounts, make([]bucketAmount, missing)...)
 	}
 	a := &b.amounts[position]
-	if a.charged = true; !s.Final {
+	a.charged = true
+	if !s.Final {
 		a.provisional += amount // It overflows only if the total does.
 	}
 	a.total, err = money.Sum(a.total, amount)
@@ -186,7 +191,8 @@ func (r *entryReader) readDays(ctx context.Context, days bill.Period, each partR
 }
 
 func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys []sumKey, buckets []*bucket, err error) {
-	byDay, bySource := slices.Contains(r.query.By, bill.ByDay), r.bySource()
+	byDay := slices.Contains(r.query.By, bill.ByDay)
+	bySource := r.bySource()
 	length := days.To.Sub(days.From)
 	if byDay {
 		length = dayLength
@@ -199,7 +205,8 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 		ofDay[day.UTC().Day()-1] = buckets[len(buckets)-1]
 	}
 
-	positions, daily := map[sumKey]int{}, byDay || !days.IsMonth()
+	positions := map[sumKey]int{}
+	daily := byDay || !days.IsMonth()
 	representative, err := r.representatives(ctx, bill.MonthOf(days.From))
 	if err != nil {
 		return nil, nil, err
@@ -217,7 +224,8 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 		}
 		position, known := positions[key]
 		if !known {
-			position, keys = len(keys), append(keys, key)
+			position = len(keys)
+			keys = append(keys, key)
 			positions[key] = position
 		}
 		if !daily {

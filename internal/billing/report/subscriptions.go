@@ -87,7 +87,9 @@ func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bi
 		"labels": bill.LabelNames(keys, bill.ByLabel), "namespace_labels": bill.LabelNames(keys, bill.ByNamespaceLabel),
 	})
 	return versions, postgres.Each(ctx, s.Tx, q, func(r *row) error {
-		r.Cluster, r.Namespace, r.Offering = s.ClusterID, intern(r.Namespace), intern(r.Offering)
+		r.Cluster = s.ClusterID
+		r.Namespace = intern(r.Namespace)
+		r.Offering = intern(r.Offering)
 		versions[r.ID] = new(r.Version)
 		return nil
 	})

@@ -40,7 +40,8 @@ func (q Query) Trend(n int) (Query, error) {
 	if !q.Period.IsMonth() {
 		return q, bill.Invalidf("a number of months ends with a month: use a period such as 2027-01, or none")
 	}
-	if q.Period.From = q.Period.To.AddDate(0, -n, 0); !slices.Contains(q.By, bill.ByMonth) {
+	q.Period.From = q.Period.To.AddDate(0, -n, 0)
+	if !slices.Contains(q.By, bill.ByMonth) {
 		q.By = append([]bill.Key{bill.ByMonth}, q.By...)
 	}
 	return q, nil
@@ -68,7 +69,8 @@ func (s *Snapshot) Months(ctx context.Context, q Query) (Months, error) {
 	anyDropped, err := s.dropped(ctx, q, q.Period)
 	var months Months
 	for _, p := range q.Period.Split(false) {
-		m, dropped := Month{Month: bill.MonthOf(p.From).String(), Closed: p.From.Before(all.firstOpen()), Coverage: NoCharges}, false
+		m := Month{Month: bill.MonthOf(p.From).String(), Closed: p.From.Before(all.firstOpen()), Coverage: NoCharges}
+		dropped := false
 		if err == nil && anyDropped {
 			dropped, err = s.dropped(ctx, q, p)
 		}
@@ -92,7 +94,8 @@ func (s *Snapshot) dropped(ctx context.Context, q Query, p bill.Period) (bool, e
 // one has dropped them. m may be nil.
 func (m Months) Merge(other Months) Months {
 	for i := range m {
-		if other[i].Closed = other[i].Closed && m[i].Closed; m[i].Coverage == Dropped {
+		other[i].Closed = other[i].Closed && m[i].Closed
+		if m[i].Coverage == Dropped {
 			other[i].Coverage = Dropped
 		}
 	}

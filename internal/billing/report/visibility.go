@@ -37,7 +37,8 @@ func (s *Snapshot) visibility(ctx context.Context, name string) (visibility, err
 	}
 	q := s.Query("the history of namespace "+name, sqlFile("namespace_history"), pgx.NamedArgs{"name": name, "namespace_uids": []string{namespace.UID}})
 	err = postgres.Each(ctx, s.Tx, q, func(r *row) error {
-		if v.owned[r.UID] = true; !r.ActivatedAt.IsZero() && r.ActivatedAt.Before(v.since) { // It was restored.
+		v.owned[r.UID] = true
+		if !r.ActivatedAt.IsZero() && r.ActivatedAt.Before(v.since) { // It was restored.
 			v.since = r.ActivatedAt
 		}
 		return nil

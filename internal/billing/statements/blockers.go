@@ -81,9 +81,11 @@ func (d *draft) checkCurrencies() {
 	}
 	for _, s := range d.statements {
 		if all := currencies[s.Account]; len(all) > 1 && s.Currency == all[0] {
-			kind, check := "namespace", "fees"
+			kind := "namespace"
+			check := "fees"
 			if s.AccountUID != "" {
-				kind, check = "account", "minimum and its fees"
+				kind = "account"
+				check = "minimum and its fees"
 			}
 			d.blockf(ReasonMixedCurrencies, s.Addressee(),
 				"The %s gets a statement in each of %s. Check its %s: they follow the active PriceBook's currency without conversion.", kind, strings.Join(all, ", "), check)

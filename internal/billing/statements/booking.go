@@ -154,16 +154,22 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 	}
 	for i := range rows {
 		a := &rows[i]
-		a.ID, a.Reason, a.BillingPeriod, a.VersionID = b.ID, b.Reason, month.String(), newest[a.UID]
+		a.ID = b.ID
+		a.Reason = b.Reason
+		a.BillingPeriod = month.String()
+		a.VersionID = newest[a.UID]
 		source := a.Source()
-		if a.Meter, a.Class = statement.Optional(source.Meter()), source.Class(); a.UID == "" {
+		a.Meter = statement.Optional(source.Meter())
+		a.Class = source.Class()
+		if a.UID == "" {
 			continue
 		}
 		// A contract can change the amounts of other Subscriptions than the selected ones.
 		if a.VersionID == 0 || !a.Kind.Contractual() && !snap.Scope.Contains(versions[a.VersionID].Namespace) {
 			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, report.ErrNotFound)
 		}
-		a.Namespace, a.Name = versions[a.VersionID].Namespace, versions[a.VersionID].Name
+		a.Namespace = versions[a.VersionID].Namespace
+		a.Name = versions[a.VersionID].Name
 	}
 	slices.SortFunc(rows, func(x, y statement.Adjustment) int {
 		return cmp.Or(cmp.Compare(x.Kind.Step(), y.Kind.Step()),

@@ -35,7 +35,8 @@ func lateSpans(ctx context.Context, snap *report.Snapshot, month bill.Period) (s
 // hour. The next invoice starts after the last hour billed, so billing a later hour would
 // skip the provisional one permanently.
 func billable(ctx context.Context, r report.ChargeReader, sums []chargeSum) ([]chargeSum, error) {
-	final, shortened := spansOf(sums, isFinal), spans{}
+	final := spansOf(sums, isFinal)
+	shortened := spans{}
 	for uid, provisional := range spansOf(sums, isProvisional) {
 		if f, ok := final[uid]; ok && !f.last.Before(provisional.first) {
 			shortened[uid] = span{first: f.first, last: provisional.first.Add(-hour.Length)}

@@ -100,7 +100,9 @@ func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResul
 		}
 		d.checkPrintable()
 		d.checkUnbilled(ctx, snap)
-		result.Statements, result.Idle, result.Warnings = d.statements, d.idle.report(), d.warnings
+		result.Statements = d.statements
+		result.Idle = d.idle.report()
+		result.Warnings = d.warnings
 		if q.DryRun {
 			return nil
 		}

@@ -86,7 +86,8 @@ func gaplessFees(sums []chargeSum, month bill.Period) map[string]postgres.Hours 
 	isFee := func(c chargeSum) bool {
 		return c.Final && c.Meter == meter.Subscription && !c.First.Before(month.From)
 	}
-	known, rows := map[string]postgres.Hours{}, map[string]int{}
+	known := map[string]postgres.Hours{}
+	rows := map[string]int{}
 	for _, c := range sums {
 		known[c.UID] = postgres.Hours{}
 		if isFee(c) {
@@ -105,7 +106,8 @@ func gaplessFees(sums []chargeSum, month bill.Period) map[string]postgres.Hours 
 // checkProvisional blocks on each Subscription that has charges in the month and a
 // provisional one in or before it. It returns their uids.
 func (d *draft) checkProvisional(unbilled []chargeSum) map[string]bool {
-	provisional, reported := spansOf(unbilled, isProvisional), map[string]bool{}
+	provisional := spansOf(unbilled, isProvisional)
+	reported := map[string]bool{}
 	var findings []audit.Finding
 	for _, c := range unbilled {
 		if s, ok := provisional[c.UID]; ok && !reported[c.UID] && !c.Last.Before(d.Month.From) {

@@ -57,7 +57,8 @@ func (d *draft) checkCustomMeters(ctx context.Context, snap *report.Snapshot) er
 		first := hours[0]
 		f := audit.Finding{Kind: first.problem(), Hours: postgres.Hours{First: first.Hour.UTC(), End: first.Hour.UTC()}}
 		for len(hours) > 0 && hours[0].Meter == first.Meter && hours[0].Hour.Equal(f.Hours.End) && hours[0].problem() == f.Kind {
-			f.Hours.End, hours = f.Hours.End.Add(hour.Length), hours[1:]
+			f.Hours.End = f.Hours.End.Add(hour.Length)
+			hours = hours[1:]
 		}
 		if f.Kind != "" {
 			d.reportMeter(first.Meter, f)
@@ -71,7 +72,8 @@ func (d *draft) reportMeter(name meter.Name, f audit.Finding) {
 	if !replaced {
 		remedy = f.Kind.Remedy()
 	}
-	subject, message := fmt.Sprintf("%s: %s", name, subjectOf(f)), fmt.Sprintf("Meter %s has %s. %s", name, f, remedy)
+	subject := fmt.Sprintf("%s: %s", name, subjectOf(f))
+	message := fmt.Sprintf("Meter %s has %s. %s", name, f, remedy)
 	if f.Kind == audit.HourWithoutUsage {
 		d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonNoUsage, Subject: subject, Message: message})
 		return

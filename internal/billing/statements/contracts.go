@@ -70,12 +70,14 @@ func (d *draft) noteContracts(settled settlement.Result) {
 	for _, c := range settled.Contracts {
 		d.contracted.records = append(d.contracted.records, c.Record)
 	}
-	id, month := statement.ContractID(d.Month), d.Month.String()
+	id := statement.ContractID(d.Month)
+	month := d.Month.String()
 	for i := range settled.Lines {
 		if l := &settled.Lines[i]; l.Unbooked() && l.Kind.Contractual() {
 			l.AdjustmentID = id
 			a := contractAdjustment(d.contracts, *l)
-			a.BillingPeriod, a.Reason = month, contractReason(*l)
+			a.BillingPeriod = month
+			a.Reason = contractReason(*l)
 			d.contracted.rows = append(d.contracted.rows, a)
 		}
 	}

@@ -42,7 +42,8 @@ func WriteRecords(out *csv.Writer, all []statement.Statement) {
 		if s.ClosedAt != nil {
 			closedAt = s.ClosedAt.Format(time.RFC3339)
 		}
-		to, from := cmp.Or(s.BillTo, &statement.BillTo{}), s.IssuerDetails
+		to := cmp.Or(s.BillTo, &statement.BillTo{})
+		from := s.IssuerDetails
 		parties := []string{
 			text(s.Customer()), text(strings.Join(to.Address, ", ")), text(to.Reference), text(to.CostCenter), text(s.Tenant),
 			text(strings.Join(from.Address, ", ")), text(from.Email), text(from.TaxID),
@@ -82,9 +83,12 @@ func detailCells(s *statement.Statement, l *statement.Line) []string {
 		var sum decimal.Decimal
 		end := l.Prices[0].To
 		for _, p := range l.Prices {
-			sum, end = sum.Add(p.Quantity), latest(end, p.To)
+			sum = sum.Add(p.Quantity)
+			end = latest(end, p.To)
 		}
-		from, to, quantity = l.Prices[0].From.Format(time.RFC3339), end.Format(time.RFC3339), sum.String()
+		from = l.Prices[0].From.Format(time.RFC3339)
+		to = end.Format(time.RFC3339)
+		quantity = sum.String()
 	}
 	if len(l.Prices) == 1 && l.Prices[0].UnitPrice != nil {
 		price = l.Prices[0].UnitPrice.String()
@@ -95,7 +99,8 @@ func detailCells(s *statement.Statement, l *statement.Line) []string {
 	}
 	for _, c := range s.Credits {
 		if l.Kind == statement.Prepaid && c.ID == l.TermID {
-			left, expired = c.Left.Decimal(), c.Expired.Decimal()
+			left = c.Left.Decimal()
+			expired = c.Expired.Decimal()
 		}
 	}
 	text := bill.SafeCell

@@ -38,7 +38,8 @@ func (d *draft) addDetails(ctx context.Context, snap *report.Snapshot) error {
 			drawn[contract.CreditKey{AccountUID: a.AccountUID, ID: a.TermID, Currency: a.Currency}] -= money.Micros(a.Amount)
 		}
 	}
-	explained, contractID := map[string]settlement.Explanation{}, statement.Optional(statement.ContractID(d.Month))
+	explained := map[string]settlement.Explanation{}
+	contractID := statement.Optional(statement.ContractID(d.Month))
 	for _, result := range d.contracted.results {
 		explained[result.Record.Period.String()] = result.Explain()
 	}
@@ -148,7 +149,8 @@ func addReasons(ctx context.Context, snap *report.Snapshot, all []statement.Stat
 		}
 		for _, r := range reasons {
 			for _, l := range byID[r.ID] {
-				l.Reason, l.Reverses = r.Reason, r.Reverses
+				l.Reason = r.Reason
+				l.Reverses = r.Reverses
 			}
 		}
 	}

@@ -88,7 +88,9 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 	d.statements, err = statement.Build(entries)
 	for i := range d.statements {
 		s := &d.statements[i]
-		s.Period, s.Issuer, s.IssuerDetails = d.Month.String(), d.Issuer, d.IssuerDetails
+		s.Period = d.Month.String()
+		s.Issuer = d.Issuer
+		s.IssuerDetails = d.IssuerDetails
 		if account := d.contracts.Account(s.AccountUID); account != nil {
 			s.BillTo = account.BillTo
 		}
@@ -107,7 +109,8 @@ func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int
 	for i := range d.statements {
 		s := &d.statements[i]
 		s.Serial = lastSerial + int64(i) + 1
-		s.Number, s.ClosedAt = statement.Optional(statement.Number(d.NumberPrefix, snap.ClusterID, s.Serial)), &c.ClosedAt
+		s.Number = statement.Optional(statement.Number(d.NumberPrefix, snap.ClusterID, s.Serial))
+		s.ClosedAt = &c.ClosedAt
 	}
 	for uid, billed := range d.cutoffs {
 		c.Cutoffs = append(c.Cutoffs, postgres.Cutoff{UID: uid, NamespaceUID: string(d.namespaceUIDs[uid]), FirstHour: billed.first, LastHour: billed.last})

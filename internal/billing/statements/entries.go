@@ -38,7 +38,12 @@ func (d directory) entries(ctx context.Context, lines []settlement.Line, billed 
 	all := make([]statement.Entry, len(lines))
 	for i, l := range lines {
 		e := &all[i]
-		e.Period, e.Kind, e.AdjustmentID, e.TermID, e.Currency, e.Amount = l.Period, l.Kind, statement.Optional(l.AdjustmentID), l.TermID, l.Currency, l.Amount
+		e.Period = l.Period
+		e.Kind = l.Kind
+		e.AdjustmentID = statement.Optional(l.AdjustmentID)
+		e.TermID = l.TermID
+		e.Currency = l.Currency
+		e.Amount = l.Amount
 		account := d.contracts.Account(l.AccountUID)
 		if account == nil && d.contracts != nil {
 			var err error
@@ -47,18 +52,24 @@ func (d directory) entries(ctx context.Context, lines []settlement.Line, billed 
 			}
 		}
 		if account != nil {
-			e.AccountName, e.AccountUID = account.Name, account.UID
+			e.AccountName = account.Name
+			e.AccountUID = account.UID
 		}
 		if l.Kind.PerAccount() {
 			continue
 		}
 		v := d.versions[l.VersionID]
-		e.Name, e.UID, e.Offering, e.VersionID = v.Name, v.UID, v.Offering, l.VersionID
-		e.Meter, e.Class = statement.Optional(l.Meter.Meter()), l.Meter.Class()
+		e.Name = v.Name
+		e.UID = v.UID
+		e.Offering = v.Offering
+		e.VersionID = l.VersionID
+		e.Meter = statement.Optional(l.Meter.Meter())
+		e.Class = l.Meter.Class()
 		if account != nil {
 			e.LineNamespace = v.Namespace
 		} else {
-			e.Namespace, e.NamespaceUID = v.Namespace, d.namespaceUIDs[v.UID]
+			e.Namespace = v.Namespace
+			e.NamespaceUID = d.namespaceUIDs[v.UID]
 		}
 	}
 	return all, nil

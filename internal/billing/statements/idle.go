@@ -96,7 +96,8 @@ func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 			continue
 		}
 		if totals.Period == d.Month {
-			if d.idle.totals = totals; !totals.Shared() {
+			d.idle.totals = totals
+			if !totals.Shared() {
 				continue
 			}
 		}
@@ -116,7 +117,8 @@ func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 		if l := &settled.Lines[i]; l.Unbooked() && l.Kind == statement.Idle {
 			l.AdjustmentID = idle.ID(d.Month)
 			a := adjustmentOf(*l)
-			a.BillingPeriod, a.Reason = d.Month.String(), "Share of idle "+string(l.Meter)+" capacity"
+			a.BillingPeriod = d.Month.String()
+			a.Reason = "Share of idle " + string(l.Meter) + " capacity"
 			d.idle.shares = append(d.idle.shares, a)
 		}
 	}

@@ -61,9 +61,11 @@ func (q CloseRequest) withDefaults(history closings, clusterID string) CloseRequ
 		}
 		return cmp.Or(given, previous)
 	}
-	q.Issuer, q.NumberPrefix = cmp.Or(q.Issuer, history.issuer(clusterID)), choose(q.NumberPrefix, previous.NumberPrefix)
+	q.Issuer = cmp.Or(q.Issuer, history.issuer(clusterID))
+	q.NumberPrefix = choose(q.NumberPrefix, previous.NumberPrefix)
 	details := &q.IssuerDetails
-	details.Email, details.TaxID = choose(details.Email, previous.IssuerDetails.Email), choose(details.TaxID, previous.IssuerDetails.TaxID)
+	details.Email = choose(details.Email, previous.IssuerDetails.Email)
+	details.TaxID = choose(details.TaxID, previous.IssuerDetails.TaxID)
 	if len(details.Address) == 0 {
 		details.Address = previous.IssuerDetails.Address
 	} else if details.Address[0] == None {

@@ -52,7 +52,8 @@ func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Sta
 	bySerial := make(map[int64]*statement.Statement, len(all))
 	for i := range all {
 		s := &all[i]
-		bySerial[s.Serial], s.Total = s, statement.Format(s.Rounded, s.Digits)
+		bySerial[s.Serial] = s
+		s.Total = statement.Format(s.Rounded, s.Digits)
 	}
 	if f.WithoutLines {
 		return all, nil

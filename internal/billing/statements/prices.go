@@ -77,7 +77,9 @@ func (list priceList) readPerMonth(ctx context.Context, snap *report.Snapshot) (
 	var hours []time.Time
 	for key, prices := range list.prices {
 		for i := 0; key.source.Custom() && i < len(prices); i++ {
-			uids, sources, hours = append(uids, key.uid), append(sources, string(key.source)), append(hours, prices[i].From)
+			uids = append(uids, key.uid)
+			sources = append(sources, string(key.source))
+			hours = append(hours, prices[i].From)
 		}
 	}
 	perMonth := map[chargeHour]bool{}
@@ -121,7 +123,8 @@ func (list priceList) monthlyPrices(l *statement.Line, prices []statement.Price)
 func monthlyPrice(unitPrice decimal.Decimal, month bill.Period) decimal.Decimal {
 	const storedDecimals = 18
 	hours := decimal.FromInt(int64(month.To.Sub(month.From) / hour.Length))
-	least, width := unitPrice.Mul(hours), decimal.FromBig(big.NewInt(1), -storedDecimals).Mul(hours)
+	least := unitPrice.Mul(hours)
+	width := decimal.FromBig(big.NewInt(1), -storedDecimals).Mul(hours)
 	middle := new(big.Rat).Add(least.Rat(), new(big.Rat).Quo(width.Rat(), big.NewRat(2, 1)))
 	for decimals := range storedDecimals {
 		if price, _ := decimal.Parse(middle.FloatString(decimals)); price.Cmp(least) >= 0 && price.Cmp(least.Add(width)) < 0 {
@@ -141,7 +144,10 @@ func addPrice(prices []statement.Price, c *chargeSum) []statement.Price {
 		return append(prices, added)
 	}
 	p := &prices[i]
-	p.From, p.To, p.Quantity, p.Exact = earliest(p.From, added.From), latest(p.To, added.To), p.Quantity.Add(added.Quantity), p.Exact+added.Exact
+	p.From = earliest(p.From, added.From)
+	p.To = latest(p.To, added.To)
+	p.Quantity = p.Quantity.Add(added.Quantity)
+	p.Exact = p.Exact + added.Exact
 	return prices
 }
 
@@ -161,7 +167,8 @@ func readFees(ctx context.Context, snap *report.Snapshot) (map[string]fee, error
 
 		UID, Fee string
 	}
-	fees, parsed := map[string]fee{}, map[string]tick.Terms{}
+	fees := map[string]fee{}
+	parsed := map[string]tick.Terms{}
 	return fees, postgres.Each(ctx, snap.Tx, snap.Query("the fees", sqlFile("fees"), nil), func(r *row) error {
 		terms, seen := parsed[r.Fee]
 		if spec := new(v1alpha1.SubscriptionFee); !seen && json.Unmarshal([]byte(r.Fee), spec) == nil {
@@ -193,7 +200,8 @@ func (list priceList) details(currency string, l *statement.Line) statement.Line
 		if p.UnitPrice != nil && p.UnitPrice.Sign() > 0 {
 			periods := new(big.Rat).Quo(decimal.FromMicros(int64(p.Exact)).Rat(), p.UnitPrice.Rat())
 			if paid := decimal.FromBig(charge.DecimalQuantity(periods), -charge.QuantityDigits); paid.Cmp(p.Quantity) < 0 {
-				p.Quantity, d.Proration = paid, f.proration()
+				p.Quantity = paid
+				d.Proration = f.proration()
 			}
 		}
 		if known {
@@ -207,7 +215,8 @@ func (list priceList) details(currency string, l *statement.Line) statement.Line
 
 // endingBefore returns the deactivation if the terms charge the time from it until end.
 func (f fee) endingBefore(end time.Time) statement.Ending {
-	at, schedule := f.DeactivatedAt.Truncate(time.Second).UTC(), f.Apply(f.ActivePeriod)
+	at := f.DeactivatedAt.Truncate(time.Second).UTC()
+	schedule := f.Apply(f.ActivePeriod)
 	if !f.Ended() || !at.Before(earliest(end, schedule.PaidUntil())) {
 		return statement.Ending{}
 	}
@@ -224,8 +233,10 @@ func (f fee) proration() statement.Proration {
 // paidFor returns the time that the fee pays for whose periods end in (from, to].
 func (f fee) paidFor(from, to time.Time) (start, end time.Time) {
 	schedule := f.Apply(f.ActivePeriod)
-	before, through := schedule.Ticks(from), schedule.Ticks(to)
-	start, end = f.ActivatedAt.Truncate(time.Second), schedule.Boundary(max(through, 1))
+	before := schedule.Ticks(from)
+	through := schedule.Ticks(to)
+	start = f.ActivatedAt.Truncate(time.Second)
+	end = schedule.Boundary(max(through, 1))
 	if before > 0 {
 		start = schedule.Boundary(before)
 	}

@@ -73,7 +73,8 @@ func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingR
 	}
 	r.Meters = slices.Compact(slices.Sorted(slices.Values(q.Meters)))
 	result, err := q.book(ctx, store, r)
-	result.IdleChange, result.ContractChange = r.idleChange, r.contractChange
+	result.IdleChange = r.idleChange
+	result.ContractChange = r.contractChange
 	return result, err
 }
 

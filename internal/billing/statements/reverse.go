@@ -55,7 +55,11 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]s
 		if a.ID != q.Reverses {
 			return nil, bill.Refuse(bill.Blocker{Reason: ReasonAlreadyReversed, Subject: q.Reverses, Message: "Adjustment " + a.ID + " has already reversed it."})
 		}
-		a.Amount, a.Quantity, a.Reverses, a.CreatedAt, a.DatabaseRole = -a.Amount, decimal.Decimal{}.Sub(a.Quantity), statement.Optional(a.ID), nil, ""
+		a.Amount = -a.Amount
+		a.Quantity = decimal.Decimal{}.Sub(a.Quantity)
+		a.Reverses = statement.Optional(a.ID)
+		a.CreatedAt = nil
+		a.DatabaseRole = ""
 		rows[i] = a
 	}
 	// The credit may have been spent since.

@@ -61,7 +61,8 @@ func readSpans(ctx context.Context, snap *report.Snapshot, sql string, args pgx.
 func (s spans) columns() Hours {
 	h := Hours{UIDs: slices.Sorted(maps.Keys(s))}
 	for _, uid := range h.UIDs {
-		h.First, h.Last = append(h.First, s[uid].first), append(h.Last, s[uid].last)
+		h.First = append(h.First, s[uid].first)
+		h.Last = append(h.Last, s[uid].last)
 	}
 	return h
 }

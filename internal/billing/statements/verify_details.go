@@ -60,7 +60,8 @@ func (c closeCheck) checkBalance(s *statement.Statement, b statement.Balance, dr
 func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list priceList, dropped bool) {
 	var sum bill.Micros
 	for _, p := range l.Prices {
-		if sum += p.Exact; dropped && !multiplies(p) {
+		sum += p.Exact
+		if dropped && !multiplies(p) {
 			c.reportf("%s has line %d with %s × %s, which is not %d micros", s.Number, l.Position, p.Quantity, p.UnitPrice, p.Exact)
 		}
 	}
@@ -97,13 +98,16 @@ func multiplies(p statement.Price) bool {
 	const hours = 31 * 24
 	micro := decimal.FromMicros(1)
 	tolerance := micro.Add(p.UnitPrice.Mul(micro).Mul(micro)).Mul(decimal.FromInt(2 * hours))
-	product, amount := p.Quantity.Mul(*p.UnitPrice), decimal.FromMicros(int64(p.Exact))
+	product := p.Quantity.Mul(*p.UnitPrice)
+	amount := decimal.FromMicros(int64(p.Exact))
 	return product.Sub(amount).Cmp(tolerance) <= 0 && amount.Sub(product).Cmp(tolerance) <= 0
 }
 
 // checkContractDetails compares the details of the contract lines of one month with its settlement.
 func (c closeCheck) checkContractDetails(result settlement.ContractResult) {
-	explained, period, id := result.Explain(), result.Record.Period.String(), statement.Optional(statement.ContractID(c.month))
+	explained := result.Explain()
+	period := result.Record.Period.String()
+	id := statement.Optional(statement.ContractID(c.month))
 	granted := map[contract.CreditKey]bill.Micros{}
 	for _, a := range result.Record.Accounts {
 		for _, credit := range a.Credits {

@@ -44,7 +44,8 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot) error
 		return err
 	}
 
-	billed, excess := map[lineID]money.Micros{}, map[lineID]money.Micros{}
+	billed := map[lineID]money.Micros{}
+	excess := map[lineID]money.Micros{}
 	for _, s := range c.stored {
 		for _, l := range s.Lines {
 			id := lineID{l.LineKey, s.Addressee(), s.AccountUID, s.Currency}
@@ -91,7 +92,8 @@ func (c closeCheck) readCharges(ctx context.Context, snap *report.Snapshot, bill
 	if charges, err = (report.ChargeReader{Snapshot: snap, Priced: c.detailed()}).Hours(ctx, covered.list()); err != nil {
 		return nil, nil, err
 	}
-	retained, hasRows := spansOf(charges, isFinal), map[[2]string]bool{}
+	retained := spansOf(charges, isFinal)
+	hasRows := map[[2]string]bool{}
 	for _, sum := range charges {
 		hasRows[[2]string{sum.UID, bill.MonthOf(sum.First).String()}] = true
 	}

@@ -62,7 +62,8 @@ func Costs(ctx context.Context, snap *report.Snapshot, period bill.Period, now t
 		if err != nil {
 			return nil, nil, err
 		}
-		known, hours = append(known, day...), hours[n:]
+		known = append(known, day...)
+		hours = hours[n:]
 	}
 	return d.sums, known, nil
 }
@@ -100,12 +101,14 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 		if c.Aggregation != hours[n].Aggregation {
 			return nil
 		}
-		known[n].Stored, known[n].Whole = true, c.Whole && !hours[n].Doubtful
+		known[n].Stored = true
+		known[n].Whole = c.Whole && !hours[n].Doubtful
 		if c.OwnPrices {
 			known[n].AssumedCurrency = c.Currency
 		}
 		for i, namespace := range c.Namespaces {
-			owner, amount := CostOwner{Kind: c.Kind, Currency: c.Currency}, money.Micros(c.Amounts[i])
+			owner := CostOwner{Kind: c.Kind, Currency: c.Currency}
+			amount := money.Micros(c.Amounts[i])
 			if err := d.bound.Add(c.Currency, bill.Micros(max(amount, -amount))); err != nil {
 				return err
 			}
@@ -115,7 +118,8 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 			case hours[n].Stored:
 				waiting[dividedCost{owner, namespace}] += amount
 			default:
-				owner.Unknown, known[n].Unattributed = true, true
+				owner.Unknown = true
+				known[n].Unattributed = true
 				d.sums[owner] += bill.Micros(amount)
 			}
 		}
@@ -243,7 +247,8 @@ func (d *costDivider) add(owner CostOwner, amount money.Micros, payers []*span) 
 	slices.SortFunc(payers, compareSpans)
 	for i, s := range payers {
 		part := amount / money.Micros(len(payers)-i)
-		owner.VersionID, amount = s.VersionID, amount-part
+		owner.VersionID = s.VersionID
+		amount = amount - part
 		d.sums[owner] += bill.Micros(part)
 	}
 }

@@ -88,7 +88,8 @@ func (t *tally) addSeries(s *charge.Series, index charge.SourceIndex[*span]) err
 		var payers []Subscription
 		for _, o := range owners {
 			if first, end := charge.ActiveMinutes(o.Active, s.Hour); first <= from && from < end {
-				selection.Payers, payers = append(selection.Payers, o.custom), append(payers, o.Subscription)
+				selection.Payers = append(selection.Payers, o.custom)
+				payers = append(payers, o.Subscription)
 			}
 		}
 		t.addSelection(s.Namespace, selection, payers, bill.Period{From: s.Hour, To: s.Hour.Add(hour.Length)})
@@ -155,7 +156,8 @@ func steadyPeriods(p bill.Period, s *span, history []charge.Declaration, changes
 	slices.SortFunc(cuts, time.Time.Compare)
 	for _, cut := range cuts {
 		if cut.After(p.From) && !cut.After(p.To) {
-			periods, p.From = append(periods, bill.Period{From: p.From, To: cut}), cut
+			periods = append(periods, bill.Period{From: p.From, To: cut})
+			p.From = cut
 		}
 	}
 	return periods

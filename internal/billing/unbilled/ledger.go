@@ -62,7 +62,8 @@ func (l *ledger) measured() []meter.Name {
 
 // gap returns "" for an hour whose usage is complete, or in which the meter did not exist.
 func (l *ledger) gap(name meter.Name, h time.Time) GapReason {
-	e, existed := l.at(name, h), l.lifetimes[name]
+	e := l.at(name, h)
+	existed := l.lifetimes[name]
 	switch {
 	case l.dropped.Has(name, h):
 		return Dropped
@@ -89,7 +90,8 @@ func (l *ledger) gaps(hours []storedHour) (gaps []Gap) {
 // batches returns the queries for the series of the settled hours, as addCustom describes.
 func (l *ledger) batches(hours []storedHour, maxRows int64, covered coverage) (queries []postgres.CustomQuery) {
 	var rows int64
-	measured, last := l.measured(), map[meter.Name]int{}
+	measured := l.measured()
+	last := map[meter.Name]int{}
 	for _, h := range slices.Backward(hours) {
 		full := rows >= maxRows
 		for _, name := range measured {
@@ -98,7 +100,8 @@ func (l *ledger) batches(hours []storedHour, maxRows int64, covered coverage) (q
 				continue
 			}
 			readable := !full && !l.dropped.Has(name, h.Hour)
-			if covered.add(h.Hour, readable); !readable {
+			covered.add(h.Hour, readable)
+			if !readable {
 				continue
 			}
 			rows += e.RowCount

@@ -29,7 +29,8 @@ func Recount(ctx context.Context, snap *report.Snapshot, period bill.Period) (ma
 	byHour := map[time.Time]charge.Claims{}
 	for i := 0; err == nil && i < len(hours); i++ {
 		q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, First: hours[i].Hour, End: hours[i].Hour.Add(hour.Length)}
-		q.Inline, t.claims = during(spans, q.First, q.End), charge.Claims{}
+		q.Inline = during(spans, q.First, q.End)
+		t.claims = charge.Claims{}
 		byHour[q.First] = t.claims
 		err = postgres.ReadNamespaceTotals(ctx, snap.Tx, q, func(total postgres.Usage) { t.add(total, spans) })
 	}

@@ -43,9 +43,11 @@ func uidsOf(spans []span) []string {
 
 // readSpans returns the spans that cover hours, which must be sorted and not empty.
 func readSpans(ctx context.Context, snap *report.Snapshot, hours []storedHour) ([]span, error) {
-	starts, finalAt := make([]time.Time, len(hours)), make([]time.Time, len(hours))
+	starts := make([]time.Time, len(hours))
+	finalAt := make([]time.Time, len(hours))
 	for i, h := range hours {
-		starts[i], finalAt[i] = h.Hour, cmp.Or(h.CountedAt, h.Hour.Add(hour.Length))
+		starts[i] = h.Hour
+		finalAt[i] = cmp.Or(h.CountedAt, h.Hour.Add(hour.Length))
 	}
 	spans, err := postgres.All[span](ctx, snap.Tx, snap.Query("the usage sources", sqlFile("spans"), pgx.NamedArgs{
 		"from": starts[0], "to": starts[len(starts)-1].Add(hour.Length), "hours": starts, "final_at": finalAt,
@@ -66,7 +68,9 @@ func readSpans(ctx context.Context, snap *report.Snapshot, hours []storedHour) (
 	var payer int32
 	for i := range spans {
 		t := terms[spans[i].OfferingVersionID]
-		spans[i].Meters, spans[i].custom, spans[i].Payer = t.Meters, t.Custom, payer
+		spans[i].Meters = t.Meters
+		spans[i].custom = t.Custom
+		spans[i].Payer = payer
 		payer++
 	}
 	return spans, err

@@ -159,7 +159,8 @@ func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recorde
 		counted := len(claims) > 0
 		switch {
 		case counted && h.Final && hasExample.add(claims), !counted && h.Final && rows < maxSummaryRows:
-			toRead, rows = append(toRead, h), rows+h.CollectedRows
+			toRead = append(toRead, h)
+			rows = rows + h.CollectedRows
 			covered.add(h.Hour, true)
 		case counted:
 			for _, c := range claims {
@@ -211,7 +212,8 @@ func (t *tally) findings() []Finding {
 			}
 			f := Finding{Amount: t.amount(m, leaks), Meter: m, Unit: t.catalog.Lookup(m).DisplayUnit, Kind: kind}
 			if kind == Unclaimed {
-				f.Share, f.SelectedShare = c.Share(leaks.Quantity()), c.Share(leaks.Of(charge.NoMeter, charge.NoRequest).Quantity())
+				f.Share = c.Share(leaks.Quantity())
+				f.SelectedShare = c.Share(leaks.Of(charge.NoMeter, charge.NoRequest).Quantity())
 			}
 			f.Examples = slices.DeleteFunc(slices.Clone(items), func(i Item) bool { return i.Source() != m || kindOf(i.Reason) != kind })
 			findings = append(findings, f)

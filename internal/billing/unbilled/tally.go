@@ -87,9 +87,11 @@ func allocationBatches(snap *report.Snapshot, spans []span, hours []storedHour) 
 		for rest := hours; len(rest) > 0; {
 			q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: rest[0].Aggregation, First: rest[0].Hour, End: rest[0].Hour}
 			for n := 0; n < maxBatchHours && len(rest) > 0 && rest[0].Hour.Equal(q.End) && rest[0].Aggregation == q.Aggregation; n++ {
-				q.End, rest = q.End.Add(hour.Length), rest[1:]
+				q.End = q.End.Add(hour.Length)
+				rest = rest[1:]
 			}
-			if q.Inline = during(spans, q.First, q.End); !yield(q) {
+			q.Inline = during(spans, q.First, q.End)
+			if !yield(q) {
 				return
 			}
 		}

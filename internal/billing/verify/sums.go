@@ -46,6 +46,7 @@ func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audi
 		if len(differences) > 0 {
 			fmt.Fprintf(out, "  Bills of %s are wrong. If its rows are complete, add them up again; see docs/reference/database.md#sums.\n", month)
 		}
-		total, rest.From = total+int64(len(differences)), month.To
+		total = total + int64(len(differences))
+		rest.From = month.To
 	}
 }

@@ -30,7 +30,8 @@ func (in *inputs) newCustomPrices(stored *storedOffering, stack rerating.Stack, 
 		if meter.Known(name) || !stack.MayChange(hour, name, stored.name, stored.terms) {
 			continue
 		}
-		c.names, in.customMeters[name.Meter()] = append(c.names, name), true
+		c.names = append(c.names, name)
+		in.customMeters[name.Meter()] = true
 		if !c.meters.Cover(name) {
 			c.meters = append(c.meters, charge.Meter{Name: name.Meter()})
 		}
@@ -102,7 +103,8 @@ func (r *repricer) repriceCustom(ctx context.Context, p bill.Period, selected []
 
 // priceCustom adds the charges of one hour at the original and the proposed prices.
 func (r *repricer) priceCustom(c customRange, start time.Time, usage objects.CustomUsage) error {
-	o, stack := c.offering, c.offering.custom.stack
+	o := c.offering
+	stack := c.offering.custom.stack
 	r.noteAdded(c, start)
 	bySource := map[meter.Name][]charge.Usage{}
 	// A declared meter that no Offering charged may have no PriceBook for the hour.

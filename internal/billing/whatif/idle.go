@@ -52,10 +52,12 @@ func (s *subscription) countQuantities(acc *charge.Accumulator) {
 		if !meter.Lookup(m).Requestable {
 			continue
 		}
-		quantity, bookID := [sides]*big.Int{{}, {}}, int64(0)
+		quantity := [sides]*big.Int{{}, {}}
+		bookID := int64(0)
 		for at := range sides {
 			if tariff := s.offering.tariff(at, m); tariff != nil {
-				quantity[at], bookID = acc.Quantity(s.tally(at), tariff), s.tally(at).LastBook(tariff)
+				quantity[at] = acc.Quantity(s.tally(at), tariff)
+				bookID = s.tally(at).LastBook(tariff)
 			}
 		}
 		if quantity[original].Cmp(quantity[proposed]) == 0 && s.unbilled[m] == nil {
@@ -80,7 +82,8 @@ func (r *repricer) countUnbilled(a *charge.Allocation, start time.Time, owners [
 		if cause < 0 {
 			continue
 		}
-		s, name := owners[cause], reading.Meter.Name
+		s := owners[cause]
+		name := reading.Meter.Name
 		var unbilled [sides]*big.Rat
 		for at := range sides {
 			payers := make([]charge.Payer, len(owners))
@@ -101,7 +104,8 @@ func (r *repricer) countUnbilled(a *charge.Allocation, start time.Time, owners [
 
 // mayChangeUnbilled is false for the readings that are charged at both prices, or at neither.
 func (o *offering) mayChangeUnbilled(r *charge.Reading, bookID int64) bool {
-	before, after := o.tariff(original, r.Meter.Name), o.tariff(proposed, r.Meter.Name)
+	before := o.tariff(original, r.Meter.Name)
+	after := o.tariff(proposed, r.Meter.Name)
 	if !r.Meter.Requestable || before == nil && after == nil {
 		return false
 	}
@@ -117,7 +121,8 @@ func (r *repricer) settle(month settlement.Month) (lines [sides][]settlement.Lin
 	if err != nil {
 		return lines, nil, err
 	}
-	month.Layers, month.Changes[r.proposal.ID] = append(month.Layers, r.proposal), r.settler.Changes(r.quantities)
+	month.Layers = append(month.Layers, r.proposal)
+	month.Changes[r.proposal.ID] = r.settler.Changes(r.quantities)
 	after, err := settlement.Settle(nil, month)
 	if err != nil {
 		return lines, nil, err

@@ -107,7 +107,10 @@ func (in *inputs) loadOfferings(ctx context.Context, s *report.Snapshot) error {
 		spec, _ := objects.RecordedSpec(*row)
 		o.terms, _ = objects.Terms(spec.Pricing) // Invalid terms were never charged, like empty ones.
 		in.monthly = in.monthly || hasMonthlyTerms(spec.Pricing)
-		in.offerings[row.ID], in.latest[row.UID], in.latest[o.name], in.byName[o.name] = o, o, o, append(in.byName[o.name], o)
+		in.offerings[row.ID] = o
+		in.latest[row.UID] = o
+		in.latest[o.name] = o
+		in.byName[o.name] = append(in.byName[o.name], o)
 		return nil
 	})
 	if err != nil {
@@ -151,11 +154,14 @@ func (in *inputs) loadSubscriptions(ctx context.Context, s *report.Snapshot) err
 		sub := byUID[p.UID]
 		if sub == nil {
 			sub = &subscription{uid: p.UID, feeCurrency: in.currency}
-			byUID[p.UID], in.subscriptions = sub, append(in.subscriptions, sub)
+			byUID[p.UID] = sub
+			in.subscriptions = append(in.subscriptions, sub)
 		}
 		v := &version{id: r.ID, properties: p, subscription: sub, offering: in.latest[cmp.Or(r.OfferingUID, p.Offering)], sources: objects.Sources(r.Sources)}
-		in.versions[r.ID], sub.history = v, append(sub.history, charge.Revision[*version]{From: r.ValidFrom, Version: v})
-		sub.active, sub.finalEnd = r.ActivePeriod, r.FinalEnd()
+		in.versions[r.ID] = v
+		sub.history = append(sub.history, charge.Revision[*version]{From: r.ValidFrom, Version: v})
+		sub.active = r.ActivePeriod
+		sub.finalEnd = r.FinalEnd()
 		// An ended Subscription is fully charged once its finalizer was removed (released) or
 		// its last billable hour is final. The exception is a superseded one: a copy restored
 		// from a backup owes its remaining fee.

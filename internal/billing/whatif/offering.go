@@ -69,7 +69,8 @@ func (in *inputs) variant(stored *storedOffering, s *subscription) *offering {
 // newOffering compares the stored pricing with that of an hour to find what must be
 // recomputed. If usage must, it pairs each meter with the PriceBooks.
 func (in *inputs) newOffering(stored *storedOffering, stack rerating.Stack, sources []meter.Name, hour time.Time) *offering {
-	before, after := stack.Terms(hour, nil, stored.name, stored.terms), stack.Terms(hour, sources, stored.name, stored.terms)
+	before := stack.Terms(hour, nil, stored.name, stored.terms)
+	after := stack.Terms(hour, sources, stored.name, stored.terms)
 	o := &offering{storedOffering: stored, terms: [sides]charge.Terms{before, after}, tallies: 1}
 	o.repriceFee = !reflect.DeepEqual(before.Fee, after.Fee) || before.FeeCurrency != after.FeeCurrency
 	o.custom = in.newCustomPrices(stored, stack, sources, hour)

@@ -72,7 +72,8 @@ func (p *Prices) addPriceBook(object []byte) error {
 	for _, dated := range timeline[1:] {
 		p.Scheduled = append(p.Scheduled, rerating.DatedPrices(dated))
 	}
-	if p.warnings = describe("PriceBook", warning.Rates(given)); rounded != "" {
+	p.warnings = describe("PriceBook", warning.Rates(given))
+	if rounded != "" {
 		p.warnings = slices.Insert(p.warnings, 0, rounded)
 	}
 	return nil

@@ -19,7 +19,8 @@ import (
 // review returns the warnings that applying the file's objects would give. The newest of
 // the recorded PriceBooks stands in for the active one.
 func (p *Prices) review(recorded charge.PriceBooks, catalog meter.Catalog) []string {
-	found, prices := slices.Concat(p.warnings, p.reviewMeters(catalog)), newestPrices(recorded)
+	found := slices.Concat(p.warnings, p.reviewMeters(catalog))
+	prices := newestPrices(recorded)
 	if p.PriceBook != nil {
 		found = append(found, describe("PriceBook", warning.PricesProposed(prices, *p.PriceBook))...)
 		prices = *p.PriceBook
@@ -44,7 +45,8 @@ func (p *Prices) reviewMeters(catalog meter.Catalog) (found []string) {
 			rates = append(rates, dated.Custom...)
 		}
 		for _, rate := range rates {
-			if check("PriceBook", rate.Meter); rate.PerMonth && catalog[rate.Meter].Kind == meter.Counter {
+			check("PriceBook", rate.Meter)
+			if rate.PerMonth && catalog[rate.Meter].Kind == meter.Counter {
 				found = append(found, fmt.Sprintf("%s is a Counter, but per: Month divides its price by the hours of the month; remove per", rate.Meter))
 			}
 		}
@@ -88,9 +90,11 @@ func (r *repricer) omissions() (found []string) {
 			if p.Named != nil && !rerating.Covers(p.Named, source) {
 				continue
 			}
-			field, what := "subscriptionFee", "the fee"
+			field := "subscriptionFee"
+			what := "the fee"
 			if source != meter.Subscription {
-				field, what = "meter "+string(source.Meter()), "that usage"
+				field = "meter " + string(source.Meter())
+				what = "that usage"
 			}
 			switch omitted := replaced && !rerating.Charges(replacement.Terms, source); {
 			case omitted && p.Named != nil:

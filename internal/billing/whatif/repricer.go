@@ -163,9 +163,11 @@ func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 			return err
 		}
 		for _, s := range kept {
-			r.kept.count, r.kept.first = r.kept.count+1, cmp.Or(r.kept.first, s.describe(start))
+			r.kept.count = r.kept.count + 1
+			r.kept.first = cmp.Or(r.kept.first, s.describe(start))
 			if s.keepUnreproduced() && s.stack.Exact(start) {
-				r.kept.charged, r.kept.firstCharged = r.kept.charged+1, cmp.Or(r.kept.firstCharged, s.describe(start))
+				r.kept.charged = r.kept.charged + 1
+				r.kept.firstCharged = cmp.Or(r.kept.firstCharged, s.describe(start))
 			}
 			if err := r.addToResult(s, start); err != nil {
 				return err
@@ -216,11 +218,13 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 	}
 	args := pgx.StrictNamedArgs{"cluster_id": r.snapshot.ClusterID, "from": p.From, "to": p.To, "uids": uids}
 	err = postgres.Each(ctx, r.snapshot.Tx, postgres.NewQuery("", sql, args), func(c *row) error {
-		v, stored := r.versions[c.SubscriptionVersionID], r.offerings[c.OfferingVersionID]
+		v := r.versions[c.SubscriptionVersionID]
+		stored := r.offerings[c.OfferingVersionID]
 		if v == nil || stored == nil {
 			return errors.New("a charge run has just added a version; try again")
 		}
-		sum, hours := c.Row, storedRange{first: c.First, last: c.Last, version: v, offering: r.variant(stored, v.subscription)}
+		sum := c.Row
+		hours := storedRange{first: c.First, last: c.Last, version: v, offering: r.variant(stored, v.subscription)}
 		if sum.Currency == "" {
 			skipped = true
 			return nil
@@ -234,7 +238,8 @@ func (r *repricer) readCharges(ctx context.Context, sql string, p bill.Period, u
 				sum.Quantity = nil
 			}
 		}
-		sum.Source, sum.Currency = meter.Name(r.intern(string(sum.Source))), r.intern(sum.Currency)
+		sum.Source = meter.Name(r.intern(string(sum.Source)))
+		sum.Currency = r.intern(sum.Currency)
 		sum.Details = *cmp.Or(c.Details, &charge.Details{})
 		return hours.version.subscription.addStored(hours, sum)
 	})
@@ -261,7 +266,8 @@ func (r *repricer) priceHours(ctx context.Context, p bill.Period, selected []*su
 func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.Time, selected []*subscription) error {
 	end := start.Add(hour.Length)
 	for _, s := range selected {
-		if s.selectHour(r.inputs, start, end); s.metered && len(s.offering.terms[original].Meters) == 0 {
+		s.selectHour(r.inputs, start, end)
+		if s.metered && len(s.offering.terms[original].Meters) == 0 {
 			r.newlyMetered[start] = true
 		}
 	}
@@ -271,7 +277,8 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 		}
 	}
 	for _, s := range selected {
-		if s.metered = false; s.offering == nil {
+		s.metered = false
+		if s.offering == nil {
 			continue
 		}
 		for at := range sides {
@@ -279,7 +286,8 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 			}
 		}
-		if s.noteCustom(); r.countsBilled {
+		s.noteCustom()
+		if r.countsBilled {
 			s.countBilled(&r.acc)
 		}
 		if r.countsQuantities && s.offering.repriceUsage {
@@ -291,7 +299,8 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 
 // tallyHour adds the allocations of the next hour to the Subscriptions that select them.
 func (r *repricer) tallyHour(allocations *postgres.AllocationReader, start time.Time) error {
-	selected, noted := r.selects(start), int64(-1)
+	selected := r.selects(start)
+	noted := int64(-1)
 	for a, err := range allocations.Next {
 		if err != nil {
 			return fmt.Errorf("cannot read the allocations of %s: %w", start.Format(time.RFC3339), err)
@@ -303,14 +312,16 @@ func (r *repricer) tallyHour(allocations *postgres.AllocationReader, start time.
 			if s.version != v || s.offering == nil || !s.hour.Equal(start) {
 				continue
 			}
-			if r.owners = append(r.owners, s); !s.metered {
+			r.owners = append(r.owners, s)
+			if !s.metered {
 				continue
 			}
 			for at := range s.offering.tallies {
 				r.acc.Add(&s.usage[at], &a.Allocation, s.active, start)
 			}
 			if selected && a.BookID != noted {
-				r.booksUsed[a.BookID], noted = true, a.BookID
+				r.booksUsed[a.BookID] = true
+				noted = a.BookID
 			}
 		}
 		if r.countsQuantities {

@@ -70,12 +70,16 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 	if err != nil {
 		return Corrected{}, err
 	}
-	layer.ID, layer.From, layer.Named, layer.Covered = c.ID, c.Hours.From, c.Meters, map[string]rerating.Coverage{}
+	layer.ID = c.ID
+	layer.From = c.Hours.From
+	layer.Named = c.Meters
+	layer.Covered = map[string]rerating.Coverage{}
 	r, err := newRepricer(ctx, s, Request{Period: c.Month, Prices: c.Prices, Subscription: c.Subscription}, layer)
 	if err != nil {
 		return Corrected{}, err
 	}
-	r.selection, r.countsBilled = c.Hours, true
+	r.selection = c.Hours
+	r.countsBilled = true
 	if err := r.cover(ctx, c, earlier); err != nil {
 		return Corrected{}, err
 	}
@@ -108,7 +112,8 @@ func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, 
 		return result, nil
 	}
 	idle, warnings, err := r.idleDifference(ctx, c.Month)
-	result.Idle, result.Warnings = idle, append(result.Warnings, warnings...)
+	result.Idle = idle
+	result.Warnings = append(result.Warnings, warnings...)
 	return result, err
 }
 
@@ -263,7 +268,8 @@ func (r *repricer) severalPrices(changed []settlement.Line) (found []string) {
 		sources[l.Meter] = true
 	}
 	for _, m := range slices.SortedFunc(maps.Keys(sources), meter.Compare) {
-		used, rates := r.booksUsed, map[string]bool{}
+		used := r.booksUsed
+		rates := map[string]bool{}
 		if m.Custom() {
 			used = r.customBooks[m]
 		}

@@ -77,8 +77,12 @@ func (s *subscription) line(v *version, source meter.Name, currency string) *lin
 
 // enter prepares for the hours from a time to the next boundary of a layer.
 func (s *subscription) enter(from time.Time) {
-	s.from, s.key = from, fmt.Sprint(s.sources, s.stack.Key(from))
-	s.stored, s.lines, s.custom, s.pending = s.stored[:0], s.lines[:0], s.custom[:0], s.pending[:0]
+	s.from = from
+	s.key = fmt.Sprint(s.sources, s.stack.Key(from))
+	s.stored = s.stored[:0]
+	s.lines = s.lines[:0]
+	s.custom = s.custom[:0]
+	s.pending = s.pending[:0]
 }
 
 // endedBy reports whether no charge is due from t on, unless it is a closing fee. The
@@ -117,7 +121,8 @@ func (s *subscription) keepUnreproduced() (charged bool) {
 	}
 	for i := range s.lines {
 		if l := &s.lines[i]; differs[origin(l.meter)] {
-			l.computed[proposed], charged = l.stored, charged || l.stored != 0
+			l.computed[proposed] = l.stored
+			charged = charged || l.stored != 0
 			l.quantity[proposed].Set(&l.quantity[original])
 		}
 	}
@@ -152,16 +157,20 @@ func (s *subscription) addStored(hours storedRange, sum charge.Row) error {
 // or for a final hour without charges those that were current at its end. A version
 // without an Offering is skipped.
 func (s *subscription) selectHour(in *inputs, start, end time.Time) {
-	s.hour, s.offering = start, nil
+	s.hour = start
+	s.offering = nil
 	clear(s.unbilled)
 	for i := range s.stored {
 		if r := &s.stored[i]; r.first <= start.Unix() && start.Unix() <= r.last {
-			s.version, s.offering, s.feeCurrency = r.version, r.offering, cmp.Or(r.feeCurrency, s.feeCurrency)
+			s.version = r.version
+			s.offering = r.offering
+			s.feeCurrency = cmp.Or(r.feeCurrency, s.feeCurrency)
 		}
 	}
 	if from := s.active.ActivatedAt; s.offering == nil && !from.IsZero() && from.Before(end) && (s.complete || start.Before(s.finalEnd)) {
 		for i := s.history.Index(end); i < len(s.history) && s.offering == nil; i++ {
-			s.version, s.offering = s.history[i].Version, in.variant(s.history[i].Version.offering, s)
+			s.offering = in.variant(s.history[i].Version.offering, s)
+			s.version = s.history[i].Version
 		}
 	}
 	s.metered = s.offering != nil && s.offering.repriceUsage && len(s.version.sources) > 0 &&
@@ -209,7 +218,8 @@ func (s *subscription) describe(start time.Time) string {
 // addTo adds a charge to each sum, or returns money.ErrOverflow. Charges are never negative.
 func addTo(amount money.Micros, sums ...*money.Micros) error {
 	for _, sum := range sums {
-		if *sum += amount; *sum < 0 {
+		*sum += amount
+		if *sum < 0 {
 			return money.ErrOverflow
 		}
 	}

@@ -50,8 +50,10 @@ func (ts totals) keys() []lineKey {
 // unless it is repriced, to the proposed one.
 func (s *subscription) addStoredQuantity(v *version, sum charge.Row, repriced bool) {
 	add := func(currency string, quantity *big.Rat) {
-		q, scaled := &s.line(v, sum.Source, currency).quantity, charge.DecimalQuantity(quantity)
-		if q[original].Add(&q[original], scaled); !repriced {
+		q := &s.line(v, sum.Source, currency).quantity
+		scaled := charge.DecimalQuantity(quantity)
+		q[original].Add(&q[original], scaled)
+		if !repriced {
 			q[proposed].Add(&q[proposed], scaled)
 		}
 	}
@@ -86,7 +88,8 @@ func splitByCurrency(t *charge.Tariff) (parts []currencyTariff) {
 	for id, book := range t.Books {
 		i := slices.IndexFunc(parts, func(p currencyTariff) bool { return p.currency == book.Currency })
 		if i < 0 {
-			i, parts = len(parts), append(parts, currencyTariff{&charge.Tariff{Meter: t.Meter, Books: charge.PriceBooks{}}, book.Currency})
+			i = len(parts)
+			parts = append(parts, currencyTariff{&charge.Tariff{Meter: t.Meter, Books: charge.PriceBooks{}}, book.Currency})
 		}
 		parts[i].Books[id] = book
 	}

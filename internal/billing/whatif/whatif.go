@@ -74,10 +74,13 @@ func (r *repricer) compare(ctx context.Context, q Request) (warnings []string, e
 		return nil, err
 	}
 	if r.settler != nil && !q.Period.IsMonth() {
-		r.settler, r.countsQuantities, warnings = nil, false, []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
+		r.settler = nil
+		r.countsQuantities = false
+		warnings = []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
 	}
 	if contracts != nil && !q.Period.IsMonth() {
-		contracts, warnings = nil, append(warnings, "monthly terms and contracts are not included; only what-if for a whole month applies them")
+		contracts = nil
+		warnings = append(warnings, "monthly terms and contracts are not included; only what-if for a whole month applies them")
 	}
 	err = r.run(ctx, q.Period, []*rerating.Layer{r.proposal})
 	var idle [sides][]settlement.Line

@@ -121,7 +121,8 @@ func (r *Runner) run(ctx context.Context, chart images.Chart) ([]byte, error) {
 	defer cancel()
 	cmd := exec.CommandContext(limited, program, Command) //nolint:gosec // The path is not from a user.
 	// The child inherits no variable. Its second thread watches the memory.
-	cmd.Env, cmd.Stdin = []string{"GOMAXPROCS=2"}, bytes.NewReader(request)
+	cmd.Env = []string{"GOMAXPROCS=2"}
+	cmd.Stdin = bytes.NewReader(request)
 	response, err := cmd.Output()
 	exit, _ := errors.AsType[*exec.ExitError](err)
 	switch {

@@ -18,7 +18,8 @@ import (
 // include selects all files.
 func archive(dir, prefix string, include, exclude []string) ([]byte, error) {
 	var out bytes.Buffer
-	w, exclude := tar.NewWriter(&out), append([]string{".git"}, exclude...)
+	w := tar.NewWriter(&out)
+	exclude = append([]string{".git"}, exclude...)
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, file fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err

@@ -112,7 +112,8 @@ func (c component) build(dir string) (*ocm.Artifact, error) {
 // buildElements fills in defaults, and replaces each input by an access to a returned blob.
 func buildElements(field string, elements []element, version, dir string) (blobs []ocm.Blob, _ error) {
 	for i := range elements {
-		e, relation := &elements[i], "external"
+		e := &elements[i]
+		relation := "external"
 		if err := e.validate(); err != nil {
 			return nil, fmt.Errorf("%s[%d]: %w", field, i, err)
 		}
@@ -129,11 +130,14 @@ func buildElements(field string, elements []element, version, dir string) (blobs
 			if !e.Inline.SkipDigestGeneration && !e.Options.SkipDigestGeneration {
 				e.Digest = map[string]string{"hashAlgorithm": "SHA-256", "normalisationAlgorithm": "genericBlobDigest/v1", "value": digest.Encoded()}
 			}
-			blobs, relation = append(blobs, blob), "local"
+			blobs = append(blobs, blob)
+			relation = "local"
 		}
-		e.Version, e.Relation = cmp.Or(e.Version, version), cmp.Or(e.Relation, relation)
+		e.Version = cmp.Or(e.Version, version)
+		e.Relation = cmp.Or(e.Relation, relation)
 		if field == "sources" {
-			e.Relation, e.Digest = "", nil
+			e.Relation = ""
+			e.Digest = nil
 		}
 	}
 	return blobs, nil

@@ -109,7 +109,8 @@ func (p *provider) UnmarshalYAML(node *yaml.Node) error {
 	} else if node.Decode(&object) != nil || object.Name == "" {
 		return fmt.Errorf("line %d: provider needs a name", node.Line)
 	}
-	if *p = provider(object.Name); len(object.Labels) == 0 {
+	*p = provider(object.Name)
+	if len(object.Labels) == 0 {
 		return nil
 	}
 	text, err := json.Marshal(object)

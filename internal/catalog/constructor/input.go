@@ -36,7 +36,8 @@ type input struct {
 }
 
 func (in *input) read(dir, resourceType string) (blob ocm.Blob, err error) {
-	kind, path := strings.ToLower(ocm.BaseType(in.Type)), in.Path
+	kind := strings.ToLower(ocm.BaseType(in.Type))
+	path := in.Path
 	if err := in.validate(kind); err != nil {
 		return blob, err
 	}

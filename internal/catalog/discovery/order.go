@@ -45,7 +45,8 @@ func (g *graph) visit(id entry.ID) int {
 		return position
 	}
 	position := len(g.stack)
-	g.index[id], g.stack = position, append(g.stack, id)
+	g.index[id] = position
+	g.stack = append(g.stack, id)
 	lowest := position
 	for _, next := range g.unfinished(id) {
 		if !g.done[next] {
@@ -59,7 +60,8 @@ func (g *graph) visit(id entry.ID) int {
 		for _, member := range members {
 			g.done[member] = true
 		}
-		g.order, g.stack = append(g.order, members...), g.stack[:position]
+		g.order = append(g.order, members...)
+		g.stack = g.stack[:position]
 	}
 	return lowest
 }

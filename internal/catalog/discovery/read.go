@@ -52,10 +52,13 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 	}
 	if known && record.ID != changed.ID { // 1.0.0-a+b and 1.0.0-a.build-b share a tag.
 		record.Misses = MissesUntilRemoved
-		s.records[record.ID], s.present[record.ID] = record, false
+		s.records[record.ID] = record
+		s.present[record.ID] = false
 	}
 	record = Record{ID: changed.ID, SubPath: changed.SubPath, ManifestDigest: changed.ManifestDigest, Dependencies: changed.Dependencies, Warnings: changed.Warnings}
-	s.records[record.ID], s.present[record.ID], s.changed[record.ID] = record, true, changed
+	s.records[record.ID] = record
+	s.present[record.ID] = true
+	s.changed[record.ID] = changed
 	return record
 }
 
@@ -233,7 +236,8 @@ func runTemplate(text string, data values.Data, deployed bool) (string, error) {
 	for key, image := range data.OCIResources {
 		if image.Digest == "" {
 			image.Digest = ocm.Blob{Data: []byte(key)}.Describe().Digest.String()
-			data.OCIResources[key], unknown = image, true
+			data.OCIResources[key] = image
+			unknown = true
 		}
 	}
 	if unknown {

@@ -170,7 +170,8 @@ func (s *scan) enqueue(repository ocm.Repository) {
 	if s.visited[repository] || len(s.visited) > maxRepositories {
 		return
 	}
-	if s.visited[repository] = true; len(s.visited) > maxRepositories {
+	s.visited[repository] = true
+	if len(s.visited) > maxRepositories {
 		s.report(entry.ID{}, problem.New(problem.ListingIncomplete, "the scan exceeds the limit of %d repositories", maxRepositories))
 		return
 	}

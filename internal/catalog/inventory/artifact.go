@@ -54,7 +54,8 @@ func resourceArtifact(name, kind string, access v1alpha1.AccessType, image ocm.I
 		if !entrypoint && !slices.Contains([]string{"ociImage", "helmChart", "ociArtifact"}, kind) {
 			return nil
 		}
-		a.Reference, a.Status = "", Unservable
+		a.Reference = ""
+		a.Status = Unservable
 	} else if a.blob && kind == "ociImage" {
 		a.Status = Unservable
 	}
@@ -69,13 +70,16 @@ func reference(image ocm.Image) string {
 // Artifacts returns the artifacts of the versions in trees. complete is false if
 // dependencies are unresolved or unknown, so that more may be needed.
 func (in *Inventory) Artifacts(trees []Tree) (artifacts []Artifact, complete bool) {
-	artifacts, complete = []Artifact{}, true
+	artifacts = []Artifact{}
+	complete = true
 	seen := map[catalog.Ref]bool{}
 	for _, tree := range trees {
 		for _, node := range tree.Nodes {
 			own, known := in.artifacts[node.Ref]
-			if complete = complete && known && tree.Resolved; !seen[node.Ref] {
-				seen[node.Ref], artifacts = true, append(artifacts, own...)
+			complete = complete && known && tree.Resolved
+			if !seen[node.Ref] {
+				seen[node.Ref] = true
+				artifacts = append(artifacts, own...)
 			}
 		}
 	}
@@ -125,7 +129,8 @@ func (a *Artifact) check(ctx context.Context, registries []Registry) (err error)
 			a.Status = Present
 			break
 		}
-		if a.Status = Missing; problem.ReasonOf(err) != problem.NotFound {
+		a.Status = Missing
+		if problem.ReasonOf(err) != problem.NotFound {
 			return fmt.Errorf("cannot check %s: %w", r.Host, err)
 		}
 	}

@@ -67,7 +67,8 @@ func (in *Inventory) readNamespace(ctx context.Context, cluster client.Reader, n
 }
 
 func (in *Inventory) addObjects(o *apiObjects) {
-	keys, components := objects.NewKeys(o.components.Items), map[catalog.Ref]v1alpha1.ComponentSpec{}
+	keys := objects.NewKeys(o.components.Items)
+	components := map[catalog.Ref]v1alpha1.ComponentSpec{}
 	for _, c := range o.components.Items {
 		components[objects.Ref(&c)] = c.Spec
 		in.objects.Components = append(in.objects.Components, snapshot.Component{Namespace: c.Namespace, Key: keys[objects.Ref(&c)]})
@@ -94,7 +95,8 @@ func objectArtifacts(cv *v1alpha1.ComponentVersion, component v1alpha1.Component
 			r.Access = v1alpha1.AccessExternal
 		}
 		tag, digest, _ := strings.Cut(r.Tag, "@")
-		image.Tag, image.Digest = tag, cmp.Or(r.Digest, digest)
+		image.Tag = tag
+		image.Digest = cmp.Or(r.Digest, digest)
 		entrypoint := cv.Spec.Entrypoint != nil && cv.Spec.Entrypoint.ResourceName == name
 		artifacts = append(artifacts, resourceArtifact(name, r.Type, r.Access, image, entrypoint)...)
 	}
@@ -113,7 +115,8 @@ func (in *Inventory) Registries(ctx context.Context, cluster client.Reader, furt
 		if err := cluster.List(ctx, &list, client.InNamespace(namespace)); err != nil && (namespace == in.Namespace || !apierrors.IsForbidden(err)) {
 			return nil, fmt.Errorf("cannot list Registries: %w", err)
 		}
-		seen[namespace], all = true, append(all, list.Items...)
+		seen[namespace] = true
+		all = append(all, list.Items...)
 	}
 	return all, nil
 }

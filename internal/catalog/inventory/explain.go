@@ -50,13 +50,15 @@ func (in *Inventory) Explain(ref catalog.Ref) Explanation {
 		Resolved: verdict.OK(), Reason: string(verdict.Reason), Message: verdict.Message, Dependencies: []Choice{},
 	}
 	if cv := in.stored[ref]; cv != nil {
-		e.ConsumerCount, e.Consumers = cv.Status.ConsumerCount, cv.Status.Consumers
+		e.ConsumerCount = cv.Status.ConsumerCount
+		e.Consumers = cv.Status.Consumers
 	}
 	requirements := map[string][]Requirement{}
 	for _, n := range in.Tree(ref).Nodes[1:] {
 		requirements[n.Component] = append(requirements[n.Component], Requirement{n.Requirement, n.RequiredBy})
 	}
-	entries, held := locked.ByComponent(), in.heldBack(root)
+	entries := locked.ByComponent()
+	held := in.heldBack(root)
 	for _, component := range slices.Sorted(maps.Keys(requirements)) {
 		c := Choice{Component: component, Requirements: requirements[component], Available: []string{}, HeldBack: held[component]}
 		if entry := entries[component]; entry != nil {

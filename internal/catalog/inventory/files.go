@@ -56,7 +56,8 @@ func (in *Inventory) AddFiles(ctx context.Context, paths []string, options FileO
 			return err
 		}
 		if err := r.read(file, text); err != nil {
-			in.problems, in.files[file] = append(in.problems, lint.InvalidDescriptor.Finding(file, err.Error())), file
+			in.problems = append(in.problems, lint.InvalidDescriptor.Finding(file, err.Error()))
+			in.files[file] = file
 		}
 	}
 	if len(r.origins) > 0 && (len(r.local.descriptors) > 0 || options.Host != "") {
@@ -123,7 +124,8 @@ func (r *fileReader) readManifests(file string, text []byte) error {
 			if _, twice := r.origins[objects.Ref(o)]; twice {
 				return errors.New("ComponentVersion " + o.Name + " is defined twice")
 			}
-			r.manifests.versions.Items, r.origins[objects.Ref(o)] = append(r.manifests.versions.Items, *o), file
+			r.manifests.versions.Items = append(r.manifests.versions.Items, *o)
+			r.origins[objects.Ref(o)] = file
 		case *v1alpha1.ReferenceGrant:
 			r.manifests.grants.Items = append(r.manifests.grants.Items, *o)
 		case *billingv1alpha1.Offering:

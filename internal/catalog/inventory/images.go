@@ -36,7 +36,8 @@ type content struct {
 // lintImages renders each version as the controller would for a Release without values.
 func (in *Inventory) lintImages(ctx context.Context, roots []*snapshot.Item, o LintOptions) (findings []lint.Finding, _ error) {
 	for _, root := range roots {
-		c, subject := in.contents[root.Ref], lint.Subject(root)
+		c := in.contents[root.Ref]
+		subject := lint.Subject(root)
 		if c.Entry == nil || c.Entrypoint.Resource == "" || c.Unrenderable != "" || c.Resources[c.Entrypoint.Resource].Access == entry.External {
 			continue
 		}
@@ -76,7 +77,8 @@ func (c content) declared(registries []Registry) (set images.Set) {
 		if r := c.Resources[name]; r.Access == entry.OCI && name != c.Entrypoint.Resource {
 			d := images.Declared{Resource: name, Host: r.Host, Repository: r.Repository, Tag: r.Tag, Digest: r.Digest, Mirror: mirrorHost, Prefix: c.SubPath}
 			if r.Host == c.options.Host || slices.ContainsFunc(registries, func(other Registry) bool { return other.Host == r.Host }) {
-				d.Copy, d.Mirror = true, r.Host
+				d.Copy = true
+				d.Mirror = r.Host
 			}
 			set = append(set, d)
 		}
@@ -85,7 +87,8 @@ func (c content) declared(registries []Registry) (set images.Set) {
 }
 
 func (c content) render(ctx context.Context, declared images.Set, o LintOptions) (*render.Output, error) {
-	main, from := c.Resources[c.Entrypoint.Resource], c.from
+	main := c.Resources[c.Entrypoint.Resource]
+	from := c.from
 	if main.Access == entry.OCI {
 		if i := slices.IndexFunc(o.Registries, func(r Registry) bool { return r.Serves(main.Host) }); i >= 0 {
 			from = o.Registries[i].Client

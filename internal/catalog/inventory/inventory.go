@@ -46,9 +46,12 @@ func (in *Inventory) add(v snapshot.ComponentVersion, artifacts []Artifact) {
 		return
 	}
 	for i := range artifacts {
-		artifacts[i].Component, artifacts[i].Version = v.Component, v.Tag
+		artifacts[i].Component = v.Component
+		artifacts[i].Version = v.Tag
 	}
-	in.objects.Versions, in.artifacts[v.Ref], in.indexed = append(in.objects.Versions, v), artifacts, nil
+	in.objects.Versions = append(in.objects.Versions, v)
+	in.artifacts[v.Ref] = artifacts
+	in.indexed = nil
 }
 
 func (in *Inventory) catalog() *snapshot.Catalog {
@@ -80,7 +83,8 @@ func (in *Inventory) Find(name string) (catalog.Ref, error) {
 			return ref, nil
 		}
 		if strings.HasSuffix("/"+item.Component, "/"+component) {
-			if similar = append(similar, lint.Subject(item)); item.Tag == tag {
+			similar = append(similar, lint.Subject(item))
+			if item.Tag == tag {
 				matches = append(matches, ref)
 			}
 		}

@@ -37,7 +37,8 @@ type Report struct {
 
 // Lint checks the versions added so far.
 func (in *Inventory) Lint(ctx context.Context, o LintOptions) (Report, error) {
-	refs, findings := in.Refs(), slices.Clone(in.problems)
+	refs := in.Refs()
+	findings := slices.Clone(in.problems)
 	if len(refs) == 0 && !slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Level == lint.Error }) {
 		return Report{}, errors.New("found no component versions to check")
 	}

@@ -23,7 +23,8 @@ func (l localRegistry) add(document []byte, blobs ...ocm.Blob) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	path, id := ocm.Repository{Component: d.Name}.Path(), d.Name+":"+d.Version
+	path := ocm.Repository{Component: d.Name}.Path()
+	id := d.Name + ":" + d.Version
 	if l.descriptors[path] == nil {
 		l.descriptors[path] = map[string]*ocm.Descriptor{}
 	} else if l.descriptors[path][ocm.Tag(d.Version)] != nil {

@@ -36,7 +36,9 @@ func (o overlay) Get(ctx context.Context, key client.ObjectKey, obj client.Objec
 	if err != nil {
 		release.ObjectMeta = metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, CreationTimestamp: metav1.NewTime(o.now)}
 	}
-	release.Labels, release.Annotations, release.Spec = o.added[i].Labels, o.added[i].Annotations, o.added[i].Spec
+	release.Labels = o.added[i].Labels
+	release.Annotations = o.added[i].Annotations
+	release.Spec = o.added[i].Spec
 	return nil
 }
 

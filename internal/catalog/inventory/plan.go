@@ -69,7 +69,8 @@ func changes(nodes []v1alpha1.PlanNode, index *v1alpha1.TargetIndex) []PlanNode 
 		}
 	}
 	for _, n := range nodes {
-		before, change := published[n.Name], "keep"
+		before := published[n.Name]
+		change := "keep"
 		delete(published, n.Name)
 		switch {
 		case len(n.Releases) == 0:

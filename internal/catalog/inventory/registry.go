@@ -62,7 +62,8 @@ func (in *Inventory) scan(ctx context.Context, r Registry, components []string, 
 	view := selection{Registry: r.Client, repositories: map[string]bool{}, tag: tag}
 	for _, component := range components {
 		if path := (ocm.Repository{SubPath: r.SubPath, Component: component}).Path(); !in.scanned[r.Host+"/"+path] {
-			view.repositories[path], in.scanned[r.Host+"/"+path] = true, tag == ""
+			view.repositories[path] = true
+			in.scanned[r.Host+"/"+path] = tag == ""
 		}
 	}
 	return in.addScan(r, r.Client, discovery.Scan(ctx, view, discovery.Options{Options: r.Options, SubPath: r.SubPath}, nil), true)

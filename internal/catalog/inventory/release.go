@@ -50,7 +50,9 @@ func (in *Inventory) AddRelease(ctx context.Context, cluster client.Reader, ref 
 			return nil, err
 		}
 		tree := in.tree(root, p)
-		tree.Target, tree.Nodes[0].Name, tree.Nodes[0].State = status.Target, ref.Name, string(status.Phase)
+		tree.Target = status.Target
+		tree.Nodes[0].Name = ref.Name
+		tree.Nodes[0].State = string(status.Phase)
 		if slices.Contains([]v1alpha1.ReleasePhase{v1alpha1.PhaseBlocked, v1alpha1.PhaseRejected, v1alpha1.PhaseFiltered}, status.Phase) {
 			tree.Problem = status.Reason + ": " + status.Message
 		}
@@ -89,7 +91,8 @@ func readPlacement(ctx context.Context, cluster client.Reader, release, root cat
 	}
 	if plan := target.Status.Plan; plan != nil {
 		for _, n := range plan.Nodes {
-			if p.nodes[n.ID] = n; n.Instance == release.String() && objects.Resolve(n.ComponentVersionRef, namespace) == root {
+			p.nodes[n.ID] = n
+			if n.Instance == release.String() && objects.Resolve(n.ComponentVersionRef, namespace) == root {
 				p.rootID = n.ID
 			}
 		}
@@ -106,8 +109,11 @@ func readPlacement(ctx context.Context, cluster client.Reader, release, root cat
 func (p placement) place(n *Node, parentID string) string {
 	for _, id := range p.nodes[parentID].DependsOn {
 		if planned := p.nodes[id]; planned.Component == n.Component {
-			n.Ref, n.Version, n.State = objects.Resolve(planned.ComponentVersionRef, p.namespace), planned.Version, "Planned"
-			if n.ClusterWide = planned.ClusterWide; p.published[instance{n.Ref, id}] {
+			n.Ref = objects.Resolve(planned.ComponentVersionRef, p.namespace)
+			n.Version = planned.Version
+			n.State = "Planned"
+			n.ClusterWide = planned.ClusterWide
+			if p.published[instance{n.Ref, id}] {
 				n.State = "Published"
 			}
 			return id

@@ -63,7 +63,8 @@ func (in *Inventory) Tree(ref catalog.Ref) Tree { return in.tree(in.catalog().Ge
 func (in *Inventory) tree(root *snapshot.Item, p placement) Tree {
 	locked, verdict := in.lockOf(root)
 	b := &treeBuilder{placement: p, catalog: in.catalog(), root: root, locked: locked.ByComponent(), seen: map[instance]bool{}}
-	if b.tree.Resolved = verdict.OK(); !verdict.OK() {
+	b.tree.Resolved = verdict.OK()
+	if !verdict.OK() {
 		b.tree.Problem = string(verdict.Reason) + ": " + verdict.Message
 	}
 	b.visit(Node{Name: root.Ref.Name, Component: root.Component, Version: root.Tag, Ref: root.Ref, State: string(verdict.Reason)}, p.rootID)
@@ -87,14 +88,16 @@ func (in *Inventory) lockOf(root *snapshot.Item) (lock.Lock, resolve.Verdict) {
 func (b *treeBuilder) visit(n Node, id string) {
 	item := b.catalog.Get(n.Ref)
 	n.Repeated = item != nil && b.seen[instance{n.Ref, id}]
-	b.seen[instance{n.Ref, id}], b.tree.Nodes = true, append(b.tree.Nodes, n)
+	b.seen[instance{n.Ref, id}] = true
+	b.tree.Nodes = append(b.tree.Nodes, n)
 	if item == nil || n.Repeated {
 		return
 	}
 	for _, e := range item.Edges {
 		child := b.choose(e)
 		childID := b.place(&child, id)
-		child.Depth, child.State = n.Depth+1, cmp.Or(b.blocked[child.Component], child.State)
+		child.Depth = n.Depth + 1
+		child.State = cmp.Or(b.blocked[child.Component], child.State)
 		b.visit(child, childID)
 	}
 }
@@ -111,7 +114,10 @@ func (b *treeBuilder) choose(e snapshot.Edge) Node {
 	}
 	if locked := b.locked[e.Component]; locked != nil {
 		if item := b.catalog.Get(locked.Ref); item == nil || matches(item) {
-			n.Ref, n.Version, n.ClusterWide, n.State = locked.Ref, locked.Version, locked.ClusterWide, "Locked"
+			n.Ref = locked.Ref
+			n.Version = locked.Version
+			n.ClusterWide = locked.ClusterWide
+			n.State = "Locked"
 			if item == nil || item.SourceRemoved || item.Deleting {
 				n.State = "Removed"
 			}
@@ -121,7 +127,10 @@ func (b *treeBuilder) choose(e snapshot.Edge) Node {
 	listing := b.catalog.List(b.root.Ref.Namespace, e.Component)
 	all := slices.Concat(listing.Candidates, listing.Unusable)
 	if i := slices.IndexFunc(all, matches); i >= 0 {
-		if n.Ref, n.Version, n.State = all[i].Ref, all[i].Tag, "Available"; all[i].Problem() != "" {
+		n.Ref = all[i].Ref
+		n.Version = all[i].Tag
+		n.State = "Available"
+		if all[i].Problem() != "" {
 			n.State = "Unusable"
 		}
 	}

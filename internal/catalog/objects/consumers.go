@@ -20,11 +20,14 @@ func Consumer(obj client.Object) refcount.Object {
 	var references []v1alpha1.ObjectReference
 	switch o := obj.(type) {
 	case *v1alpha1.ComponentVersion:
-		consumer.Kind, references = catalog.ComponentVersion, lockedVersions(o)
+		consumer.Kind = catalog.ComponentVersion
+		references = lockedVersions(o)
 	case *v1alpha1.Release:
-		consumer.Kind, references = catalog.Release, []v1alpha1.ObjectReference{o.Spec.ComponentVersionRef}
+		consumer.Kind = catalog.Release
+		references = []v1alpha1.ObjectReference{o.Spec.ComponentVersionRef}
 	case *v1alpha1.Target:
-		consumer.Kind, references = catalog.Target, plannedVersions(o)
+		consumer.Kind = catalog.Target
+		references = plannedVersions(o)
 	}
 	for _, reference := range references {
 		consumer.Uses = append(consumer.Uses, Resolve(reference, obj.GetNamespace()))

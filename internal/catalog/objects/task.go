@@ -140,7 +140,8 @@ func (r TaskRequest) input() (render.Input, error) {
 		return render.Input{}, fmt.Errorf("%s %s has no entrypoint", r.Component, spec.Tag)
 	}
 	name := spec.Entrypoint.ResourceName
-	resource, location := spec.Resources[name], r.Resources[name]
+	resource := spec.Resources[name]
+	location := r.Resources[name]
 	in := render.Input{
 		Renderer: render.Renderer, Component: r.Component, Version: spec.Tag, ManifestDigest: spec.ManifestDigest,
 		Values: r.Values, Userdata: r.Target.Spec.Userdata.Raw,
@@ -156,7 +157,8 @@ func (r TaskRequest) input() (render.Input, error) {
 		in.Declared = r.Images
 		return in, nil
 	}
-	in.Renderer, in.Images = render.FirstRenderer, map[string]string{}
+	in.Renderer = render.FirstRenderer
+	in.Images = map[string]string{}
 	for key, image := range r.Resources {
 		if kind := spec.Resources[key].Type; key != name && (kind == "ociImage" || kind == "ociArtifact" || kind == "") {
 			in.Images[key] = image.reference()
@@ -179,9 +181,11 @@ func (r TaskRequest) helm(chart v1alpha1.ResourceAccess, location Location) rend
 	if r.FirstRenderer {
 		return helm
 	}
-	helm.ReleaseName, helm.Unbound = r.ReleaseName, location.Registry == nil && chart.Access != v1alpha1.AccessLocalBlob
+	helm.ReleaseName = r.ReleaseName
+	helm.Unbound = location.Registry == nil && chart.Access != v1alpha1.AccessLocalBlob
 	if r.Templated && helm.ValuesTemplate != "" {
-		helm.Templated, helm.ValuesTemplate = true, ""
+		helm.Templated = true
+		helm.ValuesTemplate = ""
 	}
 	return helm
 }

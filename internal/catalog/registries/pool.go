@@ -80,7 +80,9 @@ func (p *Pool) Client(ctx context.Context, registry *v1alpha1.Registry) (*oci.Cl
 	} else if err != nil {
 		return nil, problem.New(problem.RegistryUnreachable, "spec.hostname: %v", err)
 	}
-	c.config, c.client = config, replacement // The old client's idle connections time out.
+	// The old client's idle connections time out.
+	c.config = config
+	c.client = replacement
 	return replacement, nil
 }
 
@@ -139,6 +141,8 @@ func (p *Pool) secret(ctx context.Context, c *connection, registry *v1alpha1.Reg
 	} else if err != nil {
 		return nil, fmt.Errorf("spec.solarSecretRef: cannot read Secret %s: %w", ref.Name, err)
 	}
-	c.secretName, c.secret, c.readAt = ref.Name, secret.Data, p.clock.Now()
+	c.secretName = ref.Name
+	c.secret = secret.Data
+	c.readAt = p.clock.Now()
 	return c.secret, nil
 }

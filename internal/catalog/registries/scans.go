@@ -31,7 +31,8 @@ func (s *Scans) add(namespace string, n int) {
 	if s.running == nil {
 		s.running = map[string]int{}
 	}
-	if s.running[namespace] += n; s.running[namespace] == 0 {
+	s.running[namespace] += n
+	if s.running[namespace] == 0 {
 		delete(s.running, namespace)
 	}
 }

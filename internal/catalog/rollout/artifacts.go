@@ -50,7 +50,8 @@ func (g *Gate) checkArtifacts(ctx context.Context, bound boundary, planned v1alp
 	g.resolve(ctx, cv, resources, n)
 
 	blob, own := ownRepository(cv)
-	request.Resources, request.Templated = map[string]objects.Location{}, blob != "" && cv.Spec.ManifestDigest != ""
+	request.Resources = map[string]objects.Location{}
+	request.Templated = blob != "" && cv.Spec.ManifestDigest != ""
 	for _, r := range resources {
 		d, isImage := r.image(cv, own.SubPath, sources)
 		if isImage {
@@ -69,9 +70,11 @@ func (g *Gate) checkArtifacts(ctx context.Context, bound boundary, planned v1alp
 		case err != nil:
 			return err
 		case isImage && excepted:
-			n.faults, n.missing = append(n.faults, fault), append(n.missing, fault)
+			n.faults = append(n.faults, fault)
+			n.missing = append(n.missing, fault)
 		default:
-			n.Findings, n.incomplete = append(n.Findings, fault.Finding), n.incomplete || !isImage
+			n.Findings = append(n.Findings, fault.Finding)
+			n.incomplete = n.incomplete || !isImage
 		}
 	}
 	return nil
@@ -82,7 +85,8 @@ func (g *Gate) checkArtifacts(ctx context.Context, bound boundary, planned v1alp
 func (g *Gate) resolve(ctx context.Context, cv *v1alpha1.ComponentVersion, resources []*resource, n *Node) {
 	pending := slices.DeleteFunc(slices.Clone(resources), func(r *resource) bool { return r.Registry == nil })
 	for len(pending) > 0 {
-		batch, requests := pending, make([]preflight.Request, len(pending))
+		batch := pending
+		requests := make([]preflight.Request, len(pending))
 		byTag := func(r *resource) bool {
 			return !r.untagged && r.Image.Tag != "" && r.Image.Digest != "" && r.isImage(cv)
 		}
@@ -103,7 +107,8 @@ func (g *Gate) resolve(ctx context.Context, cv *v1alpha1.ComponentVersion, resou
 			case !result.Missing && cmp.Or(r.Image.Digest, result.Digest) == result.Digest:
 				r.Image.Digest = result.Digest
 			case byTag(r):
-				r.untagged, pending = true, append(pending, r)
+				pending = append(pending, r)
+				r.untagged = true
 			default:
 				r.finding = gate.Finding{Reason: gate.ArtifactMissing, Message: reference(r.Image) + " is not in the registry; transfer it"}
 			}
@@ -126,7 +131,8 @@ func (r *resource) image(cv *v1alpha1.ComponentVersion, prefix string, sources [
 		}),
 	}
 	if !d.Missing {
-		d.Mirror, d.Digest = r.Image.Host, r.Image.Digest
+		d.Mirror = r.Image.Host
+		d.Digest = r.Image.Digest
 	}
 	return d, err == nil && r.isImage(cv)
 }

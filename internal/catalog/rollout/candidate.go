@@ -52,9 +52,11 @@ func (c *collector) add(ctx context.Context, binding *v1alpha1.ReleaseBinding) e
 		candidate.Hold = &plan.Cause{Reason: v1alpha1.ReasonNotGranted, Message: NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, c.target.Namespace)}
 	}
 	if first, ok := c.candidates[ref]; ok {
-		candidate.Binding, candidate.Hold = first.Binding, cmp.Or(first.Hold, candidate.Hold)
+		candidate.Binding = first.Binding
+		candidate.Hold = cmp.Or(first.Hold, candidate.Hold)
 	}
-	c.candidates[ref], c.Releases[ref] = candidate, r
+	c.candidates[ref] = candidate
+	c.Releases[ref] = r
 	return nil
 }
 
@@ -78,7 +80,8 @@ func (c *collector) resolveRoot(ctx context.Context, candidate *plan.Candidate, 
 	if root == nil {
 		return &plan.Cause{Reason: plan.NotResolved, Message: fmt.Sprintf("ComponentVersion %s or its Component was not found", ref)}
 	}
-	candidate.UniqueName, candidate.Lock = cmp.Or(r.Spec.UniqueName, root.Spec.ComponentRef.Name), c.Input.Versions[ref].Lock
+	candidate.UniqueName = cmp.Or(r.Spec.UniqueName, root.Spec.ComponentRef.Name)
+	candidate.Lock = c.Input.Versions[ref].Lock
 	if !objects.Committed(root) {
 		candidate.Lock = lock.Lock{Digest: root.Status.LockDigest}
 		return &plan.Cause{Reason: plan.NotResolved, Message: fmt.Sprintf("the dependencies of ComponentVersion %s are not resolved", ref)}
@@ -111,7 +114,8 @@ func (c *collector) version(ctx context.Context, ref catalog.Ref, known string) 
 	if cv != nil {
 		keys, err = c.keys(ctx, cv)
 	}
-	if c.Incomplete = cmp.Or(c.Incomplete, err); keys == nil {
+	c.Incomplete = cmp.Or(c.Incomplete, err)
+	if keys == nil {
 		return nil
 	}
 	// Node names derive from the component's name. Falling back to the object name while
@@ -120,7 +124,8 @@ func (c *collector) version(ctx context.Context, ref catalog.Ref, known string) 
 	if keys[own] = cmp.Or(keys[own], known); keys[own] == "" && objects.Discovered(cv) {
 		return nil
 	}
-	c.versions[ref], c.Input.Versions[ref] = cv, new(keys.Version(cv))
+	c.versions[ref] = cv
+	c.Input.Versions[ref] = new(keys.Version(cv))
 	return cv
 }
 

@@ -157,7 +157,8 @@ func (g *Gate) keepFirstRenderer(ctx context.Context, request objects.TaskReques
 	if same, err := g.mayProduce(ctx, request.Target, &old, p.ArtifactDigest); !same {
 		return false, err
 	}
-	if g.verify(&old, request.Images, reportOf(old.Task)); len(old.faults) > 0 || old.Failure != "" {
+	g.verify(&old, request.Images, reportOf(old.Task))
+	if len(old.faults) > 0 || old.Failure != "" {
 		again, err := g.anyRelease(ctx, planned, func(r *v1alpha1.Release) bool { return r.Annotations[v1alpha1.AnnotationRenderAgain] == "true" })
 		if again || err != nil {
 			return false, err
@@ -169,8 +170,12 @@ func (g *Gate) keepFirstRenderer(ctx context.Context, request objects.TaskReques
 		}
 	}
 	n.Unchecked = whyUnverified(&old)
-	n.faults, n.Warnings = append(n.faults, old.faults...), append(n.Warnings, old.Warnings...)
-	n.Desired, n.Task, n.Failure, n.ReleaseName = old.Desired, old.Task, old.Failure, ""
+	n.faults = append(n.faults, old.faults...)
+	n.Warnings = append(n.Warnings, old.Warnings...)
+	n.Desired = old.Desired
+	n.Task = old.Task
+	n.Failure = old.Failure
+	n.ReleaseName = ""
 	return true, nil
 }
 

@@ -117,7 +117,8 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 	if err != nil {
 		return err
 	}
-	if n.checkVersion(cv, planned); cv == nil {
+	n.checkVersion(cv, planned)
+	if cv == nil {
 		return nil
 	}
 	if bound.render == nil {
@@ -141,7 +142,8 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 		if n.Kept = !configures(release, target, cv); n.Kept {
 			return nil
 		}
-		request.Values, chosenName = release.Spec.Values.Raw, release.Spec.ReleaseName
+		request.Values = release.Spec.Values.Raw
+		chosenName = release.Spec.ReleaseName
 	}
 	if n.Unknown != nil || n.Aggregate {
 		return nil //nolint:nilerr // Unknown is part of the node's state.
@@ -151,7 +153,8 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 			return err
 		}
 	}
-	if request.ReleaseName = n.ReleaseName; !n.incomplete {
+	request.ReleaseName = n.ReleaseName
+	if !n.incomplete {
 		n.request = &request
 	}
 	if len(n.Findings) > 0 {

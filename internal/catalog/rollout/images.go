@@ -101,7 +101,8 @@ func reportOf(task *v1alpha1.RenderTask) (report images.Report) {
 	if task == nil || task.Status.Images == nil {
 		return report
 	}
-	report.Warnings, report.Error = task.Status.Images.Warnings, task.Status.Images.Error
+	report.Warnings = task.Status.Images.Warnings
+	report.Error = task.Status.Images.Error
 	for _, use := range task.Status.Images.Uses {
 		report.Uses = append(report.Uses, images.Use(use))
 	}

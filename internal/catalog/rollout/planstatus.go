@@ -68,10 +68,13 @@ func clip(message string) string {
 
 // SetPublished stores the content of a published plan in status.index.
 func SetPublished(into *v1alpha1.TargetIndex, p plan.Plan) {
-	into.PlanDigest, into.Nodes, into.Releases = p.Digest(), nil, nil
+	into.PlanDigest = p.Digest()
+	into.Nodes = nil
+	into.Releases = nil
 	for _, n := range p.Nodes {
 		node := v1alpha1.PublishedNode{PlanNode: toNode(n), ArtifactRepository: n.Artifact.Repository, ArtifactDigest: n.Artifact.Digest}
-		node.Renderer, node.ReleaseName = n.Artifact.Renderer, n.Artifact.ReleaseName
+		node.Renderer = n.Artifact.Renderer
+		node.ReleaseName = n.Artifact.ReleaseName
 		if a := n.Artifact; a.NamesNamespaces || len(a.Namespaces) > 0 {
 			node.Namespaces = &v1alpha1.RenderedNamespaces{Named: a.NamesNamespaces}
 			for _, namespace := range a.Namespaces {

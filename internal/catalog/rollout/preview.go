@@ -58,10 +58,12 @@ func (p *Previewer) DryRun(ctx context.Context, g *Gate, n *Node, values []byte,
 		return
 	}
 	request := *n.request
-	if request.Values = values; releaseName != "" {
+	request.Values = values
+	if releaseName != "" {
 		request.ReleaseName = releaseName
 	}
-	n.faults, n.Warnings = slices.Clone(n.missing), nil
+	n.faults = slices.Clone(n.missing)
+	n.Warnings = nil
 	g.verify(n, request.Images, p.report(ctx, request))
 }
 
@@ -71,7 +73,9 @@ func (p *Previewer) report(ctx context.Context, request objects.TaskRequest) ima
 	if err != nil || json.Unmarshal(task.Spec.Input.Raw, &in) != nil {
 		return images.Report{}
 	}
-	in.Userdata, in.Helm.Repository = nil, "" // They do not affect images, and differ between Targets.
+	// They do not affect images, and differ between Targets.
+	in.Userdata = nil
+	in.Helm.Repository = ""
 	_, hash, _ := in.Canonical()
 	key := objects.Ref(request.Version).String() + hash
 	cached, _ := p.reports.Get(key)
@@ -80,7 +84,8 @@ func (p *Previewer) report(ctx context.Context, request objects.TaskRequest) ima
 	}
 	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
 	defer cancel()
-	report, ttl := images.Report{}, preflight.PresentTTL
+	report := images.Report{}
+	ttl := preflight.PresentTTL
 	if out, err := p.renderer.Render(ctx, request.Target, objects.Ref(request.Version), in); err != nil {
 		report.Warnf("the images were not checked: %v", err)
 		ttl = preflight.MissingTTL

@@ -63,7 +63,8 @@ func Held(ctx context.Context, reader client.Reader, binding *v1alpha1.ReleaseBi
 	if profile.Spec.Paused {
 		return true, "Profile " + name + " is paused", nil
 	}
-	own, status := WaveOf(profile, target), profile.Status
+	own := WaveOf(profile, target)
+	status := profile.Status
 	started := func(w v1alpha1.WaveStatus) bool { return w.Name == own && w.State != v1alpha1.WavePending }
 	if status.ObservedGeneration == profile.Generation && status.Rollout == ID(root) && slices.ContainsFunc(status.Waves, started) {
 		return false, "", nil

@@ -33,7 +33,8 @@ activation, or an amount far above the charges, is refused unless you --allow it
 			return errors.Join(cobra.NoArgs(cmd, args), checkAdjustFlags(cmd))
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			q.Now, q.Scope = o.now(), o.scope()
+			q.Now = o.now()
+			q.Scope = o.scope()
 			if cmd.Flags().Changed("reverse") {
 				return runBooking(cmd.Context(), o, statements.ReverseRequest{Booking: q.Booking, Reverses: reverse}, statements.Reverse)
 			}

@@ -31,7 +31,8 @@ func joinAmounts(sums bill.Sums, plus string) number {
 	}
 	parts := make([]string, len(sums))
 	for i, currency := range bill.Currencies(sums) {
-		if parts[i] = string(formatAmount(currency, sums[currency])); sums[currency] > 0 {
+		parts[i] = string(formatAmount(currency, sums[currency]))
+		if sums[currency] > 0 {
 			parts[i] = plus + parts[i]
 		}
 	}

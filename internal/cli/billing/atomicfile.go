@@ -15,7 +15,9 @@ import (
 // on any error. An existing file keeps its permissions, and a symbolic link to one is
 // followed. A pipe or device cannot be replaced, so it is written directly.
 func writeFileAtomically(path string, write func(io.Writer) error) error {
-	target, mode := path, fs.FileMode(0o666) // Reduced by the umask.
+	// Reduced by the umask.
+	target := path
+	mode := fs.FileMode(0o666)
 	existing, err := os.Stat(path)
 	if err == nil {
 		if !existing.Mode().IsRegular() {
@@ -34,7 +36,10 @@ func writeFileAtomically(path string, write func(io.Writer) error) error {
 	if err != nil {
 		return cannotWrite(path, err)
 	}
-	defer func() { _, _ = file.Close(), os.Remove(temporary) }() // Neither has an effect after the rename.
+	defer func() {
+		_ = file.Close()
+		_ = os.Remove(temporary)
+	}() // Neither has an effect after the rename.
 	if existing != nil {
 		_ = file.Chmod(mode) // Restores what the umask removed, if the file system has permissions.
 	}

@@ -13,7 +13,8 @@ import (
 // forecastResult is billResult with forecasts and budgets. To stay narrow, its table has
 // no OFFERING and STATE, and lists the budgets separately.
 func forecastResult(b report.Bill) result {
-	r, rows := billResult(b), treeRows(b)
+	r := billResult(b)
+	rows := treeRows(b)
 	r.table = withSummary(b.Summary, func(w io.Writer) {
 		t := newTable("SUBSCRIPTION", "OWN", "FORECAST", "SUBTREE", "SUBTREE FORECAST")
 		prefixes := plugin.Branches(len(rows), func(i int) int { return rows[i].Depth })
@@ -34,7 +35,8 @@ func forecastResult(b report.Bill) result {
 			for _, currency := range bill.Currencies(i.Own, i.Subtree, i.Forecast, i.SubtreeForecast, budget) {
 				var amount, state any = "", ""
 				if limit, has := budget[currency]; has {
-					amount, state = limit, i.Budget.State
+					amount = limit
+					state = i.Budget.State
 				}
 				w.row(i.UID, i.Namespace, i.Name, i.Offering, i.ParentUID, i.Depth, i.State, currency,
 					i.Own[currency], i.Subtree[currency], i.Forecast[currency], i.SubtreeForecast[currency], amount, state)
@@ -46,7 +48,8 @@ func forecastResult(b report.Bill) result {
 
 // writeBudgets prints a table of the budgets, if there are any.
 func writeBudgets(w io.Writer, customers []report.Customer, items []bill.Item) {
-	t, empty := newTable("BUDGET OF", "AMOUNT", "COST", "FORECAST", "STATE"), true
+	t := newTable("BUDGET OF", "AMOUNT", "COST", "FORECAST", "STATE")
+	empty := true
 	row := func(name string, b *bill.BudgetStatus) {
 		if b == nil {
 			return

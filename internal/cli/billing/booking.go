@@ -118,7 +118,8 @@ func bookedTotals(all []statement.Adjustment) (totals []number) {
 	var sums bill.Sums
 	currencies := make([]string, len(all)) // Sums omits those that add up to zero.
 	for i := range all {
-		if currencies[i] = all[i].Currency; sums.Add(all[i].Currency, all[i].Amount) != nil {
+		currencies[i] = all[i].Currency
+		if sums.Add(all[i].Currency, all[i].Amount) != nil {
 			return nil
 		}
 	}

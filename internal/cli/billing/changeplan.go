@@ -25,7 +25,8 @@ in fees goes to standard error. Without -n, all namespaces are changed.`,
   kubectl finops change-plan --from basic --to pro --at 2027-04-16 -n acme | kubectl apply -f -`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
-			q.Now, q.Scope = o.now(), o.scope()
+			q.Now = o.now()
+			q.Scope = o.scope()
 			if q.At, err = parseChangeTime(at, q.Now); err != nil {
 				return err
 			}
@@ -56,7 +57,8 @@ in fees goes to standard error. Without -n, all namespaces are changed.`,
 func parseChangeTime(text string, now time.Time) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	if period, periodErr := bill.ParsePeriod(text, now); periodErr == nil {
-		at, err = period.From, nil
+		at = period.From
+		err = nil
 	}
 	at = at.UTC().Truncate(time.Second)
 	switch {
@@ -99,10 +101,15 @@ func writeFeeChanges(w io.Writer, changes []inspect.FeeChange) {
 	var before, after, difference bill.Sums
 	for i, c := range changes {
 		t.row(c.Month.String(), c.Old.String(), c.New.Name, c.Before, c.After, c.Difference)
-		_, _, _ = before.AddAll(c.Before), after.AddAll(c.After), difference.AddAll(c.Difference) // Far below the limit of a charge run.
+		// Far below the limit of a charge run.
+		_ = before.AddAll(c.Before)
+		_ = after.AddAll(c.After)
+		_ = difference.AddAll(c.Difference)
 		if i+1 == len(changes) || changes[i+1].Month != c.Month {
 			t.row(c.Month.String(), "TOTAL", "", before, after, difference)
-			before, after, difference = nil, nil, nil
+			before = nil
+			after = nil
+			difference = nil
 		}
 	}
 	t.write(w)

@@ -143,11 +143,13 @@ func (o *options) chargedSources(ctx context.Context) (sources []string) {
 		return nil
 	}
 	for g := range groups.Items {
-		name, class := meter.Name(g.Keys[bill.ByMeter]), g.Keys[bill.ByClass]
+		name := meter.Name(g.Keys[bill.ByMeter])
+		class := g.Keys[bill.ByClass]
 		if !name.Custom() {
 			continue
 		}
-		if sources = append(sources, string(name)); plugin.Printable(class) == class { // A line break would start another candidate.
+		sources = append(sources, string(name))
+		if plugin.Printable(class) == class { // A line break would start another candidate.
 			sources = append(sources, string(name.WithClass(class)))
 		}
 	}

@@ -20,7 +20,8 @@ func (o *options) settings() (audit.Settings, error) {
 	if err != nil {
 		return audit.Settings{}, &bill.InputError{Err: err}
 	}
-	s.Database.Application, s.Database.Owner.ClusterID = "kubectl-finops", s.ClusterID
+	s.Database.Application = "kubectl-finops"
+	s.Database.Owner.ClusterID = s.ClusterID
 	return s, nil
 }
 
@@ -41,8 +42,10 @@ func (o *options) store(ctx context.Context) (*report.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.ClusterID, s.OtherLedgers = use.ClusterID, unused
-	o.opened, o.located = store, s
+	s.ClusterID = use.ClusterID
+	s.OtherLedgers = unused
+	o.opened = store
+	o.located = s
 	return store, nil
 }
 

@@ -30,7 +30,8 @@ func newDiffCommand(o *options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			c.By, c.Now = keys, o.now()
+			c.By = keys
+			c.Now = o.now()
 			for i, period := range []*bill.Period{&c.Before, &c.After} {
 				if *period, err = bill.ParseRange(args[i], c.Now); err != nil {
 					return err
@@ -49,7 +50,8 @@ func newDiffCommand(o *options) *cobra.Command {
 				return err
 			}
 			if diff.Periods != nil {
-				c.Before, c.After = diff.Periods.Before, diff.Periods.After
+				c.Before = diff.Periods.Before
+				c.After = diff.Periods.After
 			}
 			return o.print(diffResult(diff, c.Before.Range(), c.After.Range()))
 		},
@@ -95,12 +97,14 @@ func diffResult(d bill.Diff, before, after string) result {
 func sortedByName(d bill.Diff) []bill.DiffItem {
 	return slices.SortedFunc(slices.Values(d.Items), func(a, b bill.DiffItem) int {
 		for _, key := range d.By {
-			x, y := a.Keys[key], b.Keys[key]
+			x := a.Keys[key]
+			y := b.Keys[key]
 			if x == y {
 				continue
 			}
 			if key == bill.BySubscription && d.Names[x] != d.Names[y] {
-				x, y = d.Names[x], d.Names[y]
+				x = d.Names[x]
+				y = d.Names[y]
 			}
 			return cmp.Compare(x, y)
 		}

@@ -27,14 +27,16 @@ func (d listDocument[T]) streamJSON(w io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(w, "%s,\n  \"items\": [", bytes.TrimSuffix(head, []byte("\n}")))
-	separator, end := "", "]\n}"
+	separator := ""
+	end := "]\n}"
 	for item := range d.items {
 		text, err := json.Marshal(item)
 		if err != nil {
 			return err
 		}
 		fmt.Fprintf(w, "%s\n    %s", separator, text)
-		separator, end = ",", "\n  ]\n}"
+		separator = ","
+		end = "\n  ]\n}"
 	}
 	fmt.Fprintln(w, end)
 	return nil
@@ -44,13 +46,15 @@ func (d listDocument[T]) streamYAML(w io.Writer) error {
 	if err := writeYAML(w, d.head); err != nil {
 		return err
 	}
-	start, end := "items:\n", "items: []\n"
+	start := "items:\n"
+	end := "items: []\n"
 	for item := range d.items {
 		fmt.Fprint(w, start)
 		if err := writeYAML(w, []T{item}); err != nil {
 			return err
 		}
-		start, end = "", ""
+		start = ""
+		end = ""
 	}
 	fmt.Fprint(w, end)
 	return nil

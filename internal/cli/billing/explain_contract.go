@@ -85,12 +85,14 @@ func writeAccountCSV(w *csvWriter, a explain.Account) {
 // writeTerms shows the steps from each month's quantity to its cost.
 func writeTerms(w io.Writer, all []explain.MonthlyTerms, estimated bool) {
 	for _, terms := range all {
-		p, heading := terms.Pool, "Monthly terms of "+terms.Source()+" in "+terms.Offering
+		p := terms.Pool
+		heading := "Monthly terms of " + terms.Source() + " in " + terms.Offering
 		if p == nil {
 			fmt.Fprintf(w, "\n%s apply to the whole BillingAccount. See explain --account.\n", plugin.Printable(heading))
 			continue
 		}
-		if heading += ", for " + cmp.Or(p.Subscription, fmt.Sprint(p.Subscriptions, " Subscriptions")); estimated {
+		heading += ", for " + cmp.Or(p.Subscription, fmt.Sprint(p.Subscriptions, " Subscriptions"))
+		if estimated {
 			heading += " (estimate)"
 		}
 		fmt.Fprintf(w, "\n%s\n", plugin.Printable(heading))
@@ -99,7 +101,8 @@ func writeTerms(w io.Writer, all []explain.MonthlyTerms, estimated bool) {
 }
 
 func writePool(w io.Writer, terms explain.MonthlyTerms) {
-	p, amount := terms.Pool, func(m bill.Micros) number { return unrounded(&m, &terms.Currency) }
+	p := terms.Pool
+	amount := func(m bill.Micros) number { return unrounded(&m, &terms.Currency) }
 	t := newTable("STEP", "RESULT", "RULE")
 	t.row("quantity", number(p.Quantity.String()), "")
 	if p.RoundUpTo.Sign() > 0 {
@@ -124,7 +127,8 @@ func writePool(w io.Writer, terms explain.MonthlyTerms) {
 func tiersText(tiers contract.Tiers) string {
 	steps := make([]string, len(tiers.Steps))
 	for i, s := range tiers.Steps {
-		if steps[i] = "then"; s.UpTo != nil {
+		steps[i] = "then"
+		if s.UpTo != nil {
 			steps[i] = "up to " + s.UpTo.String()
 		}
 		steps[i] += fmt.Sprintf(" × %d.%03d", s.FactorMilli/1000, s.FactorMilli%1000)

@@ -145,7 +145,9 @@ func writeUsage(w io.Writer, u *explain.Usage) {
 }
 
 func writeCustomUsage(w io.Writer, c explain.Charge) {
-	u, steps, currency := c.Steps.Usage, c.Steps.Usage.Custom, *cmp.Or(c.Currency, new(""))
+	u := c.Steps.Usage
+	steps := c.Steps.Usage.Custom
+	currency := *cmp.Or(c.Currency, new(""))
 	t := newTable("WORKLOAD", "FROM", "SECONDS", "VALUE", "QUANTITY", "AMOUNT")
 	for _, a := range u.Allocations {
 		t.row(cmp.Or(a.Workload, new("(other namespace)")), a.From.Format(time.TimeOnly), a.BillableSeconds, number(a.Value), number(a.Quantity), unrounded(&a.Amount, a.Currency))

@@ -48,7 +48,8 @@ The export holds what the month's statements hold or, while it is open, what is 
 			return o.export(cmd.Context(), q, file)
 		},
 	}
-	q.Format, q.Granularity = export.CSV, focus.Day
+	q.Format = export.CSV
+	q.Granularity = focus.Day
 	flags := cmd.Flags()
 	flags.StringVar(&period, "period", "", "The `MONTH` to export, such as 2027-01 or last-month")
 	flags.Var(lowercase((*string)(&q.Format)), "format", "File `FORMAT`: csv or parquet; the extension .parquet of --file selects it too")
@@ -68,7 +69,8 @@ var otherFormats = []string{"xlsx", "xls", "xlsm", "ods", "numbers", "json", "js
 // exportFormat reconciles --format with the extension of --file.
 func (o *options) exportFormat(file string, format export.Format, given bool) (export.Format, error) {
 	extension := strings.ToLower(strings.TrimPrefix(filepath.Ext(file), "."))
-	named, other := export.Format(extension), slices.Contains(otherFormats, extension)
+	named := export.Format(extension)
+	other := slices.Contains(otherFormats, extension)
 	switch {
 	case named == format, !other && named != export.CSV && named != export.Parquet:
 		return format, nil

@@ -36,7 +36,8 @@ func keyCells(keys []bill.Key, values map[bill.Key]string) []any {
 func keyLabels(keys []bill.Key, values map[bill.Key]string, name string) []any {
 	cells := make([]any, len(keys))
 	for i, key := range keys {
-		if cells[i] = cmp.Or(values[key], "<none>"); key == bill.BySubscription {
+		cells[i] = cmp.Or(values[key], "<none>")
+		if key == bill.BySubscription {
 			cells[i] = name
 		}
 	}
@@ -74,7 +75,8 @@ func largestFirst[T any](keys []bill.Key, rows iter.Seq[T], of func(T) (map[bill
 				currencies = slices.Insert(currencies, i, currency)
 			}
 		}
-		all, previous = append(all, r), values
+		all = append(all, r)
+		previous = values
 	}
 	slices.SortStableFunc(all, func(a, b ranked) int {
 		order := cmp.Or(a.block-b.block, a.placeholder-b.placeholder)

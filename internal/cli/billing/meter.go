@@ -58,16 +58,21 @@ and PROMETHEUS_HEADERS. PROMETHEUS_BEARER_TOKEN holds a token itself.`,
 	flags.StringVar(&f.prometheus.CAFile, "prometheus-ca-file", "", "A `FILE` with the PEM certificates to trust")
 	flags.StringArrayVar(&f.headers, "prometheus-header", nil, "A `HEADER` to send, as 'Name: value'; can be repeated")
 	flags.DurationVar(&f.timeout, "prometheus-timeout", prometheus.DefaultTimeout, "The time limit for one query")
-	_, _ = cmd.MarkFlagRequired("period"), cmd.MarkFlagRequired("filename") // Both exist.
+	// Both exist.
+	_ = cmd.MarkFlagRequired("period")
+	_ = cmd.MarkFlagRequired("filename")
 	return cmd
 }
 
 // client combines the flags with the environment. Its errors are usage errors.
 func (f *meterTryFlags) client(getenv func(string) string) (*prometheus.Client, error) {
 	c := prometheus.FromEnvironment(getenv)
-	c.URL, c.CAFile, c.Local = cmp.Or(f.prometheus.URL, c.URL), cmp.Or(f.prometheus.CAFile, c.CAFile), true
+	c.URL = cmp.Or(f.prometheus.URL, c.URL)
+	c.CAFile = cmp.Or(f.prometheus.CAFile, c.CAFile)
+	c.Local = true
 	if f.prometheus.TokenFile != "" {
-		c.Token, c.TokenFile = "", f.prometheus.TokenFile
+		c.Token = ""
+		c.TokenFile = f.prometheus.TokenFile
 	}
 	if len(f.headers) > 0 {
 		c.Headers = strings.Join(f.headers, "\n") + "\n"
@@ -102,7 +107,8 @@ func (o *options) tryMeters(ctx context.Context, f *meterTryFlags) error {
 		return err
 	}
 	if now := o.now().Truncate(time.Minute); now.Before(period.To) {
-		if period.To = now; !now.After(period.From) {
+		period.To = now
+		if !now.After(period.From) {
 			return bill.Invalidf("no minute of --period %q has passed; periods are in UTC, where it is %s", f.period, now.Format("2006-01-02T15:04"))
 		}
 	}

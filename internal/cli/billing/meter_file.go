@@ -44,7 +44,8 @@ func (o *options) readMeters(path string) ([]fileMeter, error) {
 		}
 		document := documents[0]
 		_ = json.Unmarshal(document, &header) // A CustomMeter is decoded again.
-		if documents = append(header.Items, documents[1:]...); header.Kind != "CustomMeter" {
+		documents = append(header.Items, documents[1:]...)
+		if header.Kind != "CustomMeter" {
 			continue
 		}
 		m, err := parseMeter(document)

@@ -48,7 +48,8 @@ func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	remote.Warn, remote.Account = o.warn, o.account
+	remote.Warn = o.warn
+	remote.Account = o.account
 	return remote, nil
 }
 

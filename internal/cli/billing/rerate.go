@@ -30,7 +30,8 @@ earlier re-ratings. Idle shares follow. Undo it with adjust --reverse.`,
     --period 2027-01 -f prices.yaml --meter ` + string(meter.Example) + ` --from 2027-01-10T09 --to 2027-01-20`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			q.Now, q.Scope = o.now(), o.scope()
+			q.Now = o.now()
+			q.Scope = o.scope()
 			var badMonth, badHours, badFile, badLimit error
 			q.Month, badMonth = bill.ParseMonth(period, q.Now)
 			q.Hours, badHours = parseHours(q.Month, from, to, q.Now)

@@ -182,9 +182,11 @@ func writeStatement(w io.Writer, s *statement.Statement) {
 func ungrouped(text string) number { return number(strings.ReplaceAll(text, ",", "")) }
 
 func writeStatementLines(w io.Writer, s *statement.Statement) {
-	header, blank := []string{"LINE", "SUBSCRIPTION", "OFFERING", "PERIOD", "KIND", "METER"}, []any{}
+	header := []string{"LINE", "SUBSCRIPTION", "OFFERING", "PERIOD", "KIND", "METER"}
+	blank := []any{}
 	if s.Detailed {
-		header, blank = append(header, "SERVICE", "QUANTITY", "UNIT", "PRICE"), []any{"", number(""), "", number("")}
+		header = append(header, "SERVICE", "QUANTITY", "UNIT", "PRICE")
+		blank = []any{"", number(""), "", number("")}
 	}
 	t := newTable(append(header, s.Currency)...)
 	for i := range s.Lines {
@@ -196,7 +198,8 @@ func writeStatementLines(w io.Writer, s *statement.Statement) {
 		figures := func(r statement.Row) []any {
 			return []any{r.Dates, ungrouped(r.Quantity), l.Unit, ungrouped(r.UnitPrice)}
 		}
-		rows, own := s.Rows(l), blank
+		rows := s.Rows(l)
+		own := blank
 		if len(l.Prices) == 1 {
 			own = figures(rows[0])
 		}
@@ -211,7 +214,8 @@ func writeStatementLines(w io.Writer, s *statement.Statement) {
 }
 
 func writeStatementNotes(w io.Writer, s *statement.Statement) {
-	t, noted := newTable("LINE", "NOTE"), false
+	t := newTable("LINE", "NOTE")
+	noted := false
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		notes := l.Notes

@@ -77,7 +77,8 @@ func (o *options) writePrintable(all, printable []statement.Statement, to pdfTar
 	switch {
 	case to.dir != "":
 		o.progress("Writing the statements")
-		where, err = to.dir, writePDFDirectory(to.dir, printable)
+		where = to.dir
+		err = writePDFDirectory(to.dir, printable)
 	case to.file == stdoutPath:
 		return document(o.Stdout)
 	default:

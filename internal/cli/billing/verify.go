@@ -49,7 +49,8 @@ is written. It exits with 1 if there is a difference.`,
 			if err = errors.Join(err, rejectEmpty(cmd, "subscription"), checkBounds(p.From, p.To)); err != nil {
 				return err
 			}
-			q.From, q.To = p.From, p.To
+			q.From = p.From
+			q.To = p.To
 			return o.verify(cmd.Context(), q, subscription)
 		},
 	}

@@ -48,7 +48,9 @@ the pricing of the Offerings with the same namespace and name.`,
 	flags.StringVarP(&file, "filename", "f", "", "The `FILE` with a PriceBook and/or Offerings, or - for standard input")
 	flags.StringVar(&q.Subscription, "subscription", "", "Only this `SUBSCRIPTION` (uid or NAMESPACE/NAME) and its descendants")
 	flags.StringVar(&by, "by", defaultDiffKeys, repriceByUsage)
-	_, _ = cmd.MarkFlagRequired("period"), cmd.MarkFlagRequired("filename") // Both exist.
+	// Both exist.
+	_ = cmd.MarkFlagRequired("period")
+	_ = cmd.MarkFlagRequired("filename")
 	return cmd
 }
 

@@ -47,7 +47,8 @@ func (o *options) readTarget(ctx context.Context, name string) (*v1alpha1.Target
 	if err := o.connect(); err != nil {
 		return nil, nil, err
 	}
-	target, registry := &v1alpha1.Target{}, &v1alpha1.Registry{}
+	target := &v1alpha1.Target{}
+	registry := &v1alpha1.Registry{}
 	if err := o.cluster.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: name}, target); err != nil {
 		return nil, nil, fmt.Errorf("cannot read Target %s/%s: %w", o.namespace, name, err)
 	}

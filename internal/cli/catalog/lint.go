@@ -52,7 +52,8 @@ func (l *linter) run(ctx context.Context, args []string) error {
 	if l.failOn != string(lint.Error) && l.failOn != string(lint.Warning) {
 		return fmt.Errorf("invalid --fail-on %q: use error or warning", l.failOn)
 	}
-	l.inventory, l.settings.Charts = inventory.New(l.public), l.Charts
+	l.inventory = inventory.New(l.public)
+	l.settings.Charts = l.Charts
 	l.settings.Recursive = l.settings.Recursive || l.registries != nil || l.against != ""
 	if err := l.read(ctx, args); err != nil {
 		return err
@@ -82,7 +83,8 @@ func (l *linter) read(ctx context.Context, args []string) error {
 		if err != nil {
 			return err
 		}
-		l.settings.Registries, l.settings.Recursive = []inventory.Registry{*l.source}, l.settings.Recursive || name == ""
+		l.settings.Registries = []inventory.Registry{*l.source}
+		l.settings.Recursive = l.settings.Recursive || name == ""
 	}
 	files := inventory.FileOptions{Options: l.build, Namespace: cmp.Or(l.namespace, "default")}
 	for _, text := range l.registries {
@@ -90,12 +92,14 @@ func (l *linter) read(ctx context.Context, args []string) error {
 		if err != nil {
 			return err
 		}
-		l.settings.Registries, files.Host = append(l.settings.Registries, r), cmp.Or(files.Host, r.Host)
+		l.settings.Registries = append(l.settings.Registries, r)
+		files.Host = cmp.Or(files.Host, r.Host)
 	}
 	if namespace, ok := parseNamespace(strings.Join(args, "/")); ok {
 		return l.readNamespace(ctx, namespace)
 	}
-	if files.Stdin = l.Stdin; l.source == nil {
+	files.Stdin = l.Stdin
+	if l.source == nil {
 		return l.inventory.AddFiles(ctx, args, files)
 	}
 	return nil
@@ -117,7 +121,8 @@ func (l *linter) readNamespace(ctx context.Context, namespace string) error {
 	if err != nil {
 		return err
 	}
-	if l.inventory.AddProblems(objects); l.settings.Check {
+	l.inventory.AddProblems(objects)
+	if l.settings.Check {
 		registries, err := l.connection.openObjects(ctx, l.Environment, objects)
 		if err != nil {
 			return err
@@ -144,7 +149,8 @@ func (l *linter) openDestination(ctx context.Context) error {
 }
 
 func (l *linter) report(report inventory.Report) error {
-	t, counts := newTable("CODE", "LEVEL", "SUBJECT", "MESSAGE"), map[lint.Level]int{}
+	t := newTable("CODE", "LEVEL", "SUBJECT", "MESSAGE")
+	counts := map[lint.Level]int{}
 	for _, f := range report.Findings {
 		counts[f.Level]++
 		t.Row(f.Code, f.Level, f.Subject, strings.Join(strings.Fields(f.Message), " "))

@@ -115,7 +115,9 @@ func (f *registryFlags) newClient(config oci.Config) (*oci.Client, error) {
 func (f *registryFlags) credential(ctx context.Context, env Environment, host string) (auth.Credential, error) {
 	if f.passwordStdin && f.passwordHost == "" {
 		text, err := io.ReadAll(io.LimitReader(env.Stdin, 64<<10))
-		if f.passwordHost, f.password = host, strings.TrimRight(string(text), "\r\n"); err != nil || f.password == "" {
+		f.passwordHost = host
+		f.password = strings.TrimRight(string(text), "\r\n")
+		if err != nil || f.password == "" {
 			return auth.EmptyCredential, errors.New("--password-stdin: standard input has no password")
 		}
 	}

@@ -49,7 +49,8 @@ func (q *query) addFlags(cmd *cobra.Command) {
 
 // subjectCommand completes a command that takes a SUBJECT, which is loaded before run.
 func (q *query) subjectCommand(cmd *cobra.Command, run func(context.Context) error) *cobra.Command {
-	cmd.Long, cmd.Args = cmd.Short+"."+subjectHelp, cobra.RangeArgs(1, 2)
+	cmd.Long = cmd.Short + "." + subjectHelp
+	cmd.Args = cobra.RangeArgs(1, 2)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := q.load(cmd.Context(), args); err != nil {
 			return err
@@ -110,7 +111,8 @@ func (q *query) load(ctx context.Context, args []string) error {
 // loadRegistry reads REGISTRY[//COMPONENT[:VERSION]] and returns what follows the "//".
 func (q *query) loadRegistry(ctx context.Context, text string) (name string, _ error) {
 	if i := strings.LastIndex(text, "//"); i > 0 && text[i-1] != ':' {
-		text, name = text[:i], text[i+2:]
+		name = text[i+2:]
+		text = text[:i]
 	}
 	var id entry.ID
 	if id.Component, id.Version, _ = strings.Cut(name, ":"); name != "" && !ocm.IsComponentName(id.Component) {
@@ -120,7 +122,8 @@ func (q *query) loadRegistry(ctx context.Context, text string) (name string, _ e
 	if err != nil {
 		return "", err
 	}
-	if q.source = &r; name == "" {
+	q.source = &r
+	if name == "" {
 		return "", q.inventory.AddRegistry(ctx, r)
 	}
 	return name, q.inventory.AddComponent(ctx, r, id)

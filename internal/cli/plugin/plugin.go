@@ -56,8 +56,10 @@ func Client(kube *genericclioptions.ConfigFlags, types ...func(*runtime.Scheme) 
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
 	}
-	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
-	scheme, builder := runtime.NewScheme(), runtime.NewSchemeBuilder(types...)
+	config.QPS = -1
+	config.WarningHandler = rest.NoWarnings{}
+	scheme := runtime.NewScheme()
+	builder := runtime.NewSchemeBuilder(types...)
 	if err := builder.AddToScheme(scheme); err != nil {
 		return nil, err
 	}

@@ -58,7 +58,8 @@ func runAPI(ctx context.Context, f *flags, getenv func(string) string) error {
 	if err != nil {
 		return &settingError{err}
 	}
-	o.Log, o.Now = newLogger(f), businessClock(f.clockOffset).Now
+	o.Log = newLogger(f)
+	o.Now = businessClock(f.clockOffset).Now
 	ctrl.SetLogger(o.Log)
 	logClockOffset(o.Log, f)
 	if o.Cluster, err = newRESTConfig(f.maxReconcileRate); err != nil {

@@ -57,7 +57,8 @@ func (c *catalogFlags) bind(set *flag.FlagSet) {
 // complete fills in c.options after parsing, and returns an error per invalid flag.
 func (c *catalogFlags) complete() []error {
 	o := &c.options
-	o.Namespaces, o.PublicCatalogs = splitNames(c.namespaces), splitNames(c.publicCatalogs)
+	o.Namespaces = splitNames(c.namespaces)
+	o.PublicCatalogs = splitNames(c.publicCatalogs)
 	o.AllConsumerNames = c.consumerNames == consumersAll
 
 	errs := slices.Concat(checkNamespaces("--namespaces", o.Namespaces), checkNamespaces("--public-catalogs", o.PublicCatalogs))

@@ -82,12 +82,14 @@ func makeCertificate(_ context.Context, args []string, _ func(string) string, st
 		return exitUsage(stderr, err)
 	}
 
-	names, resource := billingWebhooks, "validatingwebhookconfigurations"
+	names := billingWebhooks
+	resource := "validatingwebhookconfigurations"
 	switch {
 	case *catalog && *billingAPI:
 		return exitUsage(stderr, errors.New("use only one of --catalog and --billing-api"))
 	case *billingAPI:
-		names, resource = billingAPINames, "apiservices"
+		names = billingAPINames
+		resource = "apiservices"
 	case *catalog:
 		names = catalogWebhooks
 	}

@@ -100,7 +100,8 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	if !f.skipDBConnection {
 		db = locate(ctx, log, db)
-		env.databaseSchema, env.clusterID = db.Schema, db.Owner.ClusterID
+		env.databaseSchema = db.Schema
+		env.clusterID = db.Owner.ClusterID
 	}
 	m, watcher, err := newMirror(ctx, mgr, f, env, db, now)
 	if err != nil {

@@ -67,7 +67,8 @@ func readEnvironment(getenv func(string) string) (environment, error) {
 	var errs []error
 	// Validate the variables passed to collector pods with the collectors' parser.
 	pods := jobs.New(podEnvironment(getenv))
-	e.clusterID, e.limits = pods.ClusterID(), pods.Limits()
+	e.clusterID = pods.ClusterID()
+	e.limits = pods.Limits()
 	_ = pods.DataSource()                     // Only validated here.
 	pods.Duration("VANISHED_GRACE_PERIOD", 0) // Only validated here: a bad value would fail every charge run.
 	if err := pods.Err(); err != nil {

@@ -30,7 +30,8 @@ func gcPercentFor(live uint64) int {
 
 // scaleGCPercent adjusts GOGC to the live heap until ctx is done.
 func scaleGCPercent(ctx context.Context, interval time.Duration) {
-	live, current := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}, 0
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	current := 0
 	wait.UntilWithContext(ctx, func(context.Context) {
 		metrics.Read(live)
 		if next := gcPercentFor(live[0].Value.Uint64()); next != current { // Setting it stops the world.

@@ -30,7 +30,8 @@ func locate(ctx context.Context, log logr.Logger, cfg postgres.Config) postgres.
 	for _, other := range unused {
 		log.Info(duplicateWarning(use, other))
 	}
-	cfg.Schema, cfg.Owner.ClusterID = use.Schema, use.ClusterID
+	cfg.Schema = use.Schema
+	cfg.Owner.ClusterID = use.ClusterID
 	return cfg
 }
 
@@ -45,7 +46,9 @@ func locateAudit(ctx context.Context, s *audit.Settings, stderr io.Writer) error
 	for _, other := range unused {
 		fmt.Fprintln(stderr, "provider-finops:", duplicateWarning(use, other))
 	}
-	s.Database.Schema, s.ClusterID, s.OtherLedgers = use.Schema, use.ClusterID, unused
+	s.Database.Schema = use.Schema
+	s.ClusterID = use.ClusterID
+	s.OtherLedgers = unused
 	return nil
 }
 

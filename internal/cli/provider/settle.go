@@ -43,7 +43,8 @@ func newSettler(mgr ctrl.Manager, f *flags, getenv func(string) string, db postg
 		return nil, &settingError{err}
 	}
 	db.Application = settings.Database.Application
-	settings.Database, settings.ClusterID = db, db.Owner.ClusterID
+	settings.Database = db
+	settings.ClusterID = db.Owner.ClusterID
 	settings.DatabaseInitTimeout = settleWait
 	kube, err := client.New(mgr.GetConfig(), client.Options{HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {

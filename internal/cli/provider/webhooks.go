@@ -37,7 +37,8 @@ func newWebhookServer(log logr.Logger, f *flags, env webhookEnvironment) (ctrlwe
 		return nil, nil //nolint:nilnil // As above.
 	}
 
-	cert, key := filepath.Join(dir, f.webhookCertName), filepath.Join(dir, f.webhookCertKey)
+	cert := filepath.Join(dir, f.webhookCertName)
+	key := filepath.Join(dir, f.webhookCertKey)
 	if _, err := tls.LoadX509KeyPair(cert, key); err != nil {
 		return nil, &settingError{fmt.Errorf("cannot load the webhook certificate: %w", err)}
 	}

@@ -27,7 +27,8 @@ func ExtractArchive(source io.Reader, into *os.Root, limit int64) (err error) {
 	if err := into.MkdirAll("blobs", 0o700); err != nil {
 		return err
 	}
-	members, remaining := tar.NewReader(source), limit
+	members := tar.NewReader(source)
+	remaining := limit
 	for {
 		header, err := members.Next()
 		if errors.Is(err, io.EOF) {
@@ -35,7 +36,8 @@ func ExtractArchive(source io.Reader, into *os.Root, limit int64) (err error) {
 		} else if err != nil {
 			return archiveError("%v", err)
 		}
-		if remaining -= max(header.Size, 0); remaining < 0 {
+		remaining -= max(header.Size, 0)
+		if remaining < 0 {
 			return archiveError("the content exceeds the limit of %d bytes", limit)
 		}
 		name := path.Clean(header.Name)

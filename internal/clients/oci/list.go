@@ -30,7 +30,8 @@ var linkPattern = regexp.MustCompile(`<([^>]*)>([^<]*)`)
 // Repositories lists the registry's repositories. It fails with NotFound if the
 // registry does not offer the listing to this user. See Tags for other errors.
 func (c *Client) Repositories(ctx context.Context) ([]string, error) {
-	scoped, target := auth.AppendScopesForHost(ctx, c.base.Host, auth.ScopeRegistryCatalog), c.base.JoinPath("_catalog")
+	scoped := auth.AppendScopesForHost(ctx, c.base.Host, auth.ScopeRegistryCatalog)
+	target := c.base.JoinPath("_catalog")
 	first, err := c.do(scoped, http.MethodGet, target, maxPageBytes)
 	if first.tokenStatus == http.StatusBadRequest { // Quay rejects the scope, and needs none.
 		scoped = ctx
@@ -63,7 +64,9 @@ func (c *Client) Tags(ctx context.Context, repository string) ([]string, error) 
 
 // list collects the names on page and the pages after it.
 func (c *Client) list(ctx context.Context, target *url.URL, page response, limit int) (names []string, err error) {
-	path, visited, empty := target.Path, map[[sha256.Size]byte]bool{}, 0
+	path := target.Path
+	visited := map[[sha256.Size]byte]bool{}
+	empty := 0
 	for {
 		visited[sha256.Sum256([]byte(target.RequestURI()))] = true
 		var body struct {
@@ -77,7 +80,8 @@ func (c *Client) list(ctx context.Context, target *url.URL, page response, limit
 		if len(names)+len(found) > limit {
 			return append(names, found[:limit-len(names)]...), problem.New(problem.ListingIncomplete, "%s exceeds the limit of %d entries", path, limit)
 		}
-		if names = append(names, found...); len(found) == 0 {
+		names = append(names, found...)
+		if len(found) == 0 {
 			empty++
 		}
 		link, more := nextLink(page.header)

@@ -125,7 +125,8 @@ func (c *Client) pushError(path string, err error) error {
 	if classified, ok := errors.AsType[*problem.Error](err); ok {
 		return classified
 	}
-	classified, refusal := c.classify("push to "+path, err), refusalOf(err)
+	classified := c.classify("push to "+path, err)
+	refusal := refusalOf(err)
 	switch {
 	case refusal != nil && slices.ContainsFunc(refusal.Errors, func(e errcode.Error) bool { return e.Code == errcode.ErrorCodeNameUnknown }):
 		return problem.New(problem.PushFailed, "push to %s: the repository does not exist; create it, or let the registry create repositories on push", path)

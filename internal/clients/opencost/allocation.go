@@ -163,11 +163,14 @@ func (a *Allocation) identify(i *item, dimensions []string) {
 		part, rest, _ = strings.Cut(rest, "/")
 		switch dimension {
 		case "namespace":
-			a.Namespace, hasNamespace = part, true
+			a.Namespace = part
+			hasNamespace = true
 		case "pod":
-			a.Pod, hasPod = part, true
+			a.Pod = part
+			hasPod = true
 		case "container":
-			a.Container, hasContainer = part, true
+			a.Container = part
+			hasContainer = true
 		}
 	}
 	if !hasNamespace {

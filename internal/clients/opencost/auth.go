@@ -19,6 +19,7 @@ func (a Auth) Validate(base *url.URL) error { return names.Validate(endpoint.Aut
 
 // redact removes the credentials of a request from the quoted parts of its response.
 func (e *ResponseError) redact(user *url.Userinfo, token string) *ResponseError {
-	e.Detail, e.Snippet = endpoint.Redact(e.Detail, user, token), endpoint.Redact(e.Snippet, user, token)
+	e.Detail = endpoint.Redact(e.Detail, user, token)
+	e.Snippet = endpoint.Redact(e.Snippet, user, token)
 	return e
 }

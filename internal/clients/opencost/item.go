@@ -123,10 +123,12 @@ func (i *item) readCost(r *reader, name []byte) error {
 		member = string(name)
 	}
 	part, err := r.quantity(member)
-	if i.invalidCost = i.invalidCost || err != nil; i.idle && err != nil {
+	i.invalidCost = i.invalidCost || err != nil
+	if i.idle && err != nil {
 		return err
 	}
-	if sum.known = sum.known || part.known; part.Sign() != 0 {
+	sum.known = sum.known || part.known
+	if part.Sign() != 0 {
 		sum.Decimal = sum.Add(part.Decimal)
 	}
 	return nil
@@ -141,7 +143,8 @@ func (i *item) cost() cost.Item {
 	other := i.totalCost.Decimal
 	for n, part := range [...]*quantity{&i.cpuCost, &i.gpuCost, &i.ramCost, &i.pvCost, &i.networkCost, &i.balancerCost} {
 		if part.Sign() != 0 {
-			c.Amounts[n], other = part.Decimal, other.Sub(part.Decimal)
+			c.Amounts[n] = part.Decimal
+			other = other.Sub(part.Decimal)
 		}
 	}
 	c.Amounts[len(c.Amounts)-1] = other

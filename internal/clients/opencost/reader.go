@@ -20,7 +20,9 @@ type reader struct {
 }
 
 func (r *reader) reset(value []byte) {
-	r.rest, r.hashes, r.duplicate = value, r.hashes[:0], false
+	r.rest = value
+	r.hashes = r.hashes[:0]
+	r.duplicate = false
 }
 
 // kind returns the first byte of the next value.
@@ -108,7 +110,8 @@ func (r *reader) quoted() (quoted []byte, escaped bool) {
 			}
 		}
 	}
-	quoted, r.rest = r.rest[:end+1], r.rest[end+1:]
+	quoted = r.rest[:end+1]
+	r.rest = r.rest[end+1:]
 	return quoted, escaped
 }
 

@@ -71,7 +71,8 @@ func (r *AllocationReader) Close() error { return r.results.Close() }
 // Scanning would take longer than pricing, so it decodes the binary format itself, which
 // every pool of this package uses.
 func (r *AllocationReader) Next(yield func(*AllocationRow, error) bool) {
-	start, end := r.hour, r.hour.Add(hour.Length)
+	start := r.hour
+	end := r.hour.Add(hour.Length)
 	r.hour = end
 	rows, err := r.results.Query()
 	if err != nil {
@@ -116,14 +117,17 @@ func newAllocationRow(columns []pgconn.FieldDescription, meters []meter.Name, ru
 	}
 	for _, m := range meters {
 		r.Readings = append(r.Readings, charge.Reading{Meter: new(meter.Lookup(m))})
-		r.used, r.requested = append(r.used, at(string(m))), append(r.requested, at(string(m)+"_request"))
+		r.used = append(r.used, at(string(m)))
+		r.requested = append(r.requested, at(string(m)+"_request"))
 	}
 	return r
 }
 
 func (r *AllocationRow) decode(values [][]byte, start, end time.Time) {
 	r.values = values
-	r.Start, r.End, r.BookID = decodeTimestamp(values[r.start], start), decodeTimestamp(values[r.end], end), decodeBigint(values[r.bookID])
+	r.Start = decodeTimestamp(values[r.start], start)
+	r.End = decodeTimestamp(values[r.end], end)
+	r.BookID = decodeBigint(values[r.bookID])
 	for i := range r.Readings {
 		reading := &r.Readings[i]
 		decodeNumeric(&reading.Used, values[r.used[i]])

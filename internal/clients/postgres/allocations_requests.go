@@ -24,7 +24,8 @@ func (b Batch) checkRequests(ctx context.Context, tx pgx.Tx) (lost, keep bool, e
 		return false, false, nil
 	}
 	args := b.key()
-	args["cpu"], args["ram"] = b.AbsentRequests.CPU, b.AbsentRequests.RAM
+	args["cpu"] = b.AbsentRequests.CPU
+	args["ram"] = b.AbsentRequests.RAM
 	if keep, err = One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_requests"), args)); err != nil || keep {
 		return keep, keep, err
 	}

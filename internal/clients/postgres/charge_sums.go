@@ -60,7 +60,8 @@ func FillSumsOnce(ctx context.Context, pool *pgxpool.Pool, size int) (completed 
 			return nil
 		}
 		if s.Dropped { // The sums of only some Subscriptions would pass for the whole month.
-			s.FirstUID, s.LastUID = uuid.Nil.String(), uuid.Max.String()
+			s.FirstUID = uuid.Nil.String()
+			s.LastUID = uuid.Max.String()
 		}
 		progress := "UPDATE pending_charge_sums SET next_uid = @last_uid WHERE cluster_id = @cluster_id AND month = @month"
 		if completed = s.LastUID == uuid.Max.String(); completed {

@@ -43,10 +43,12 @@ func (r *chargeRow) each(charges iter.Seq2[Charge, error], extra ...any) iter.Se
 			if err == nil {
 				err = r.set(&c)
 			}
-			if values[0] = nil; err == nil && !c.Details.IsZero() {
+			values[0] = nil
+			if err == nil && !c.Details.IsZero() {
 				values[0], err = json.Marshal(c.Details)
 			}
-			if values[1] = nil; c.ExactPrice != nil {
+			values[1] = nil
+			if c.ExactPrice != nil {
 				values[1] = truncatedNumeric(c.ExactPrice)
 			}
 			if err != nil {

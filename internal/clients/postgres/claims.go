@@ -29,8 +29,11 @@ func AddUsageClaims(ctx context.Context, db DB, s Scope, at time.Time, byHour ma
 	)
 	for hour, claims := range byHour {
 		for m, c := range claims {
-			hours, meters, measured = append(hours, hour), append(meters, string(m)), append(measured, truncatedNumeric(c.Measured))
-			unclaimed, unrated = append(unclaimed, truncatedNumeric(c.Unclaimed)), append(unrated, truncatedNumeric(c.Unrated))
+			hours = append(hours, hour)
+			meters = append(meters, string(m))
+			measured = append(measured, truncatedNumeric(c.Measured))
+			unclaimed = append(unclaimed, truncatedNumeric(c.Unclaimed))
+			unrated = append(unrated, truncatedNumeric(c.Unrated))
 			unbilled = append(unbilled, leaksJSON(c.Unbilled))
 		}
 	}

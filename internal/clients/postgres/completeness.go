@@ -85,7 +85,8 @@ func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Ho
 	all := make([]ChargeCoverage, len(rows))
 	for i, r := range rows {
 		all[i] = r.ChargeCoverage
-		all[i].FinalFees, all[i].Provisional = rangesToHours(r.FinalFees), rangesToHours(r.Provisional)
+		all[i].FinalFees = rangesToHours(r.FinalFees)
+		all[i].Provisional = rangesToHours(r.Provisional)
 		all[i].Superseded, all[i].Missing = superseded[r.UID]
 	}
 	return all, nil

@@ -22,13 +22,15 @@ type NamespaceCosts struct {
 
 // StoreCosts replaces OpenCost's cost of the workloads of an hour. It writes only what differs.
 func StoreCosts(ctx context.Context, db DB, s Scope, hour time.Time, currency string, h cost.Hour) error {
-	namespaces, kinds := slices.Sorted(maps.Keys(h.Amounts)), cost.Kinds()
+	namespaces := slices.Sorted(maps.Keys(h.Amounts))
+	kinds := cost.Kinds()
 	rows := make([]NamespaceCosts, len(kinds))
 	for i, kind := range kinds {
 		row := NamespaceCosts{Kind: kind, Namespaces: []string{}, Amounts: []int64{}}
 		for _, namespace := range namespaces {
 			if amount := h.Amounts[namespace][kind]; amount != 0 {
-				row.Namespaces, row.Amounts = append(row.Namespaces, namespace), append(row.Amounts, int64(amount))
+				row.Namespaces = append(row.Namespaces, namespace)
+				row.Amounts = append(row.Amounts, int64(amount))
 			}
 		}
 		rows[i] = row

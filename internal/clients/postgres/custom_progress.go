@@ -38,9 +38,13 @@ func RecordedMeters(ctx context.Context, db DB, clusterID string) ([]RecordedMet
 
 // unsettledArgs returns the arguments of unsettled_hours.sql.
 func unsettledArgs(clusterID string, meters []RecordedMeter, end time.Time) pgx.StrictNamedArgs {
-	names, versions, firsts := make([]meter.Name, len(meters)), make([]int64, len(meters)), make([]time.Time, len(meters))
+	names := make([]meter.Name, len(meters))
+	versions := make([]int64, len(meters))
+	firsts := make([]time.Time, len(meters))
 	for i, m := range meters {
-		names[i], versions[i], firsts[i] = m.Meter, m.VersionID, m.First
+		names[i] = m.Meter
+		versions[i] = m.VersionID
+		firsts[i] = m.First
 	}
 	return pgx.StrictNamedArgs{"cluster_id": clusterID, "meters": names, "version_ids": versions, "first_hours": firsts, "end_hour": end}
 }
@@ -77,11 +81,14 @@ func PriceDeclaredHours(ctx context.Context, db DB, clusterID string, meters []R
 	var books []int64
 	for h := first; !h.After(current); h = h.Add(hour.Length) {
 		if row := rates.At(h); row != nil {
-			hours, books = append(hours, h), append(books, row.ID)
+			hours = append(hours, h)
+			books = append(books, row.ID)
 		}
 	}
 	args := unsettledArgs(clusterID, meters, current.Add(hour.Length))
-	args["book_hours"], args["book_ids"], args["at"] = hours, books, at
+	args["book_hours"] = hours
+	args["book_ids"] = books
+	args["at"] = at
 	return exec(ctx, db, NewQuery("record the rates of declared meters", sqlFile("price_declared_hours"), args))
 }
 

@@ -46,20 +46,32 @@ func (q SelectionQuery) Meters() []meter.Name {
 
 func (q SelectionQuery) args(meters []meter.Name) pgx.StrictNamedArgs {
 	n := len(q.Subscriptions)
-	versions, from, to := make([]int64, n), make([]int64, n), make([]int64, n)
-	firsts, ends, charged := make([]time.Time, n), make([]time.Time, n), make([]string, n)
+	versions := make([]int64, n)
+	from := make([]int64, n)
+	to := make([]int64, n)
+	firsts := make([]time.Time, n)
+	ends := make([]time.Time, n)
+	charged := make([]string, n)
 	for i := range q.Subscriptions {
 		s := &q.Subscriptions[i]
-		versions[i], from[i], to[i] = s.VersionID, s.Active.ActivatedAt.Unix(), MeteredSubscription{Active: s.Active}.activeToUnix()
+		versions[i] = s.VersionID
+		from[i] = s.Active.ActivatedAt.Unix()
+		to[i] = MeteredSubscription{Active: s.Active}.activeToUnix()
 		names := make([]string, len(s.Meters))
 		for j, m := range s.Meters {
 			names[j] = string(m.Name)
 		}
-		firsts[i], ends[i], charged[i] = s.Hours.First, s.Hours.End, strings.Join(names, ",")
+		firsts[i] = s.Hours.First
+		ends[i] = s.Hours.End
+		charged[i] = strings.Join(names, ",")
 	}
 	args := CustomQuery{ClusterID: q.ClusterID, Meters: meters, First: q.Hours.First, End: q.Hours.End}.args()
-	args["version_ids"], args["active_from"], args["active_to"] = versions, from, to
-	args["first_windows"], args["end_windows"], args["charged"] = firsts, ends, charged
+	args["version_ids"] = versions
+	args["active_from"] = from
+	args["active_to"] = to
+	args["first_windows"] = firsts
+	args["end_windows"] = ends
+	args["charged"] = charged
 	return args
 }
 

@@ -34,10 +34,15 @@ func AddCustomUnbilled(ctx context.Context, db DB, clusterID string, at time.Tim
 	if len(rows) == 0 {
 		return nil
 	}
-	meters, hours := make([]meter.Name, len(rows)), make([]time.Time, len(rows))
-	reasons, quantities := make([]charge.LeakReason, len(rows)), make([]pgtype.Numeric, len(rows))
+	meters := make([]meter.Name, len(rows))
+	hours := make([]time.Time, len(rows))
+	reasons := make([]charge.LeakReason, len(rows))
+	quantities := make([]pgtype.Numeric, len(rows))
 	for i, r := range rows {
-		meters[i], hours[i], reasons[i], quantities[i] = r.Meter, r.Hour, r.Reason, truncatedNumeric(r.Quantity)
+		meters[i] = r.Meter
+		hours[i] = r.Hour
+		reasons[i] = r.Reason
+		quantities[i] = truncatedNumeric(r.Quantity)
 	}
 	return exec(ctx, db, NewQuery("store the unbilled usage of custom meters", sqlFile("add_custom_unbilled"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "at": at, "meters": meters, "hours": hours, "reasons": reasons, "quantities": quantities,
@@ -54,7 +59,8 @@ func CountUnselected(ctx context.Context, db DB, q SelectionQuery, meters []mete
 	if err != nil || len(due) == 0 {
 		return nil, err
 	}
-	isDue, counted := make(map[UnbilledKey]bool, len(due)), make([]CustomUnbilled, len(due))
+	isDue := make(map[UnbilledKey]bool, len(due))
+	counted := make([]CustomUnbilled, len(due))
 	for i, key := range due {
 		isDue[key] = true
 		key.Reason = charge.NoSubscription // This row marks the hour as counted.

@@ -29,7 +29,8 @@ type MeterLedger struct {
 }
 
 func (l MeterLedger) query(purpose, sql string, args pgx.StrictNamedArgs) Query {
-	args["cluster_id"], args["meter"] = l.ClusterID, string(l.Meter)
+	args["cluster_id"] = l.ClusterID
+	args["meter"] = string(l.Meter)
 	return NewQuery(fmt.Sprintf("%s of meter %q", purpose, l.Meter), sql, args)
 }
 

@@ -102,9 +102,11 @@ func hasUnescapedUserinfo(dsn string) bool {
 	if !isURL {
 		return false
 	}
-	authority, tail := rest, ""
+	authority := rest
+	tail := ""
 	if end := strings.IndexAny(rest, "/?#"); end >= 0 {
-		authority, tail = rest[:end], rest[end:]
+		authority = rest[:end]
+		tail = rest[end:]
 	}
 	if strings.Count(authority, "@") > 1 {
 		return true

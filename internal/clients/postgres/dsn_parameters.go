@@ -117,7 +117,8 @@ func applyTLSVersions(c *pgconn.Config) error {
 	}
 	for _, e := range endpoints(c) {
 		if e.TLSConfig != nil {
-			e.TLSConfig.MinVersion, e.TLSConfig.MaxVersion = bounds[0], bounds[1]
+			e.TLSConfig.MinVersion = bounds[0]
+			e.TLSConfig.MaxVersion = bounds[1]
 		}
 	}
 	return nil

@@ -29,9 +29,11 @@ func DueIdleHours(ctx context.Context, db DB, s Scope, oldest, at time.Time) ([]
 // a stored cost, which may have been billed.
 func StoreIdleHour(ctx context.Context, db DB, clusterID string, hour time.Time, costs idle.Costs, prices idle.Prices, at time.Time) error {
 	meters := meter.Requestable()
-	amounts, rates := make([]int64, len(meters)), make([]pgtype.Int8, len(meters))
+	amounts := make([]int64, len(meters))
+	rates := make([]pgtype.Int8, len(meters))
 	for i, m := range meters {
-		amounts[i], rates[i] = int64(costs[m]), pgtype.Int8{Int64: int64(prices.Rates[m]), Valid: prices.Rates != nil}
+		amounts[i] = int64(costs[m])
+		rates[i] = pgtype.Int8{Int64: int64(prices.Rates[m]), Valid: prices.Rates != nil}
 	}
 	return exec(ctx, db, NewQuery(fmt.Sprintf("store the idle cost of hour %q", hour.UTC().Format(time.RFC3339)), sqlFile("store_idle_hour"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "hour": hour, "meters": meters, "amounts": amounts, "currency": prices.Currency,

@@ -61,7 +61,8 @@ func (m IdleMonth) Charges(ctx context.Context, offerings []int64, uids []string
 	}
 	var quantity charge.Scaled
 	args := m.args()
-	args["offerings"], args["uids"] = append([]int64{}, offerings...), uids
+	args["offerings"] = append([]int64{}, offerings...)
+	args["uids"] = uids
 	return Each(ctx, m.DB, m.query("the billed quantities", sqlFile("idle_charges"), args), func(r *row) error {
 		decodeNumeric(&quantity, r.Quantity)
 		r.IdleCharge.Quantity = quantity.Int.Mul(&quantity.Int, pow10(charge.QuantityDigits))

@@ -55,12 +55,14 @@ func RecordHour(ctx context.Context, db DB, s Scope, r HourRecord, at time.Time)
 	var lastError *string
 	if r.Err != nil {
 		text := sanitizeMessage(r.Err.Error())
-		failures, lastError = 1, &text
+		failures = 1
+		lastError = &text
 	}
 
 	var average, matching any
 	if r.Rules != nil {
-		average, matching = "lifetime", int16(r.Rules.Matching)
+		average = "lifetime"
+		matching = int16(r.Rules.Matching)
 		if r.Rules.CPUOverWindow {
 			average = "window"
 		}

@@ -63,7 +63,8 @@ func Locate(ctx context.Context, cfg Config) (use Location, unused []Location, e
 		if use, stored, err = storedLocations(ctx, tx, configured); err != nil || len(stored) == 0 {
 			return err
 		}
-		if use = stored[0]; len(stored) == 1 {
+		use = stored[0]
+		if len(stored) == 1 {
 			return nil
 		}
 		candidates, err := readCandidates(ctx, tx, stored)

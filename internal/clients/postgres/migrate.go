@@ -92,7 +92,8 @@ func openMigrations(dir string) (source.Driver, uint, error) {
 	var from fs.FS = migrations.Files
 	name := "the binary"
 	if dir != "" {
-		from, name = os.DirFS(dir), fmt.Sprintf("%q", dir)
+		from = os.DirFS(dir)
+		name = fmt.Sprintf("%q", dir)
 	}
 	files, err := iofs.New(from, ".")
 	if err != nil {

@@ -27,7 +27,8 @@ type atomicDriver struct {
 // migration, and with dirty unset after it.
 func (a *atomicDriver) SetVersion(version int, dirty bool) error {
 	if dirty {
-		a.next, a.ran = version, false
+		a.next = version
+		a.ran = false
 		return nil
 	}
 	if a.ran && version == a.next {

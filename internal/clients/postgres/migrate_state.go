@@ -45,7 +45,8 @@ func readState(ctx context.Context, db DB, schema string) (schemaState, error) {
 	// An empty table means version 0: it is created before the first migration.
 	q := NewQuery("read the schema's version", "SELECT version, dirty FROM "+versionTable+" ORDER BY version DESC LIMIT 1")
 	err = Each(ctx, db, q, func(latest *schemaState) error {
-		state.Version, state.Dirty = latest.Version, latest.Dirty
+		state.Version = latest.Version
+		state.Dirty = latest.Dirty
 		return nil
 	})
 	return state, err

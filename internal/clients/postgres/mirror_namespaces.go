@@ -19,9 +19,13 @@ type Namespace struct {
 // they were first recorded between the namespace's creation and listedAt, a time
 // just before the namespaces were listed.
 func BackfillNamespaces(ctx context.Context, db DB, clusterID string, listedAt time.Time, live []Namespace) error {
-	names, uids, created := make([]string, len(live)), make([]string, len(live)), make([]time.Time, len(live))
+	names := make([]string, len(live))
+	uids := make([]string, len(live))
+	created := make([]time.Time, len(live))
 	for i, n := range live {
-		names[i], uids[i], created[i] = n.Name, n.UID, n.CreatedAt
+		names[i] = n.Name
+		uids[i] = n.UID
+		created[i] = n.CreatedAt
 	}
 	return exec(ctx, db, NewQuery("record the namespace uids of earlier Subscriptions", sqlFile("backfill_namespaces"), pgx.StrictNamedArgs{
 		"cluster_id": clusterID, "listed_at": listedAt, "names": names, "uids": uids, "created": created,

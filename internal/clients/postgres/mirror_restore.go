@@ -163,7 +163,8 @@ func addRestores(ctx context.Context, tx DB, clusterID string, at time.Time, can
 	for i := range matches {
 		if m := &matches[i]; m.needsLink() {
 			m.RestoredAt = &at
-			uids, originals = append(uids, m.RestoredUID), append(originals, m.UID)
+			uids = append(uids, m.RestoredUID)
+			originals = append(originals, m.UID)
 			activations = append(activations, activatedAt[m.RestoredUID])
 		}
 	}

@@ -36,7 +36,8 @@ func quotient(n pgtype.Numeric, divisor int64) *big.Rat {
 	if n.Int == nil || n.Int.Sign() == 0 {
 		return value
 	}
-	numerator, denominator := n.Int, pow10(max(0, -n.Exp))
+	numerator := n.Int
+	denominator := pow10(max(0, -n.Exp))
 	if n.Exp > 0 {
 		numerator = new(big.Int).Mul(numerator, pow10(n.Exp))
 	}
@@ -95,7 +96,9 @@ func decodeNumeric(into *charge.Scaled, value []byte) {
 	for i := 0; i < count; {
 		var chunk, shift int64 = 0, 1 // Four digits fit into an int64.
 		for end := min(i+4, count); i < end; i++ {
-			if chunk, shift = chunk*10_000, shift*10_000; 2*i < len(digits) {
+			chunk = chunk * 10_000
+			shift = shift * 10_000
+			if 2*i < len(digits) {
 				chunk += int64(binary.BigEndian.Uint16(digits[2*i:]))
 			}
 		}

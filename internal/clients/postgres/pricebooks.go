@@ -104,7 +104,11 @@ func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.T
 	find := NewQuery("", sqlFile("find_pricebook"), maps.Clone(args))
 	id, err := One[int64](ctx, db, find)
 	if errors.Is(err, pgx.ErrNoRows) {
-		args["namespace"], args["name"], args["generation"], args["currency"], args["first_seen_at"] = b.Namespace, b.Name, b.Generation, b.Currency, at
+		args["namespace"] = b.Namespace
+		args["name"] = b.Name
+		args["generation"] = b.Generation
+		args["currency"] = b.Currency
+		args["first_seen_at"] = at
 		args["custom_rates"] = b.Custom
 		for _, f := range pricing.Fields() {
 			micros, set := b.Rates[f]

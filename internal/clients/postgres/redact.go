@@ -25,7 +25,8 @@ func redactLoginErrors(c *pgconn.Config, dsn string) {
 	if c.Password != "" {
 		pairs = append(pairs, c.Password, mask)
 	}
-	replacer, next := strings.NewReplacer(pairs...), c.OnPgError
+	replacer := strings.NewReplacer(pairs...)
+	next := c.OnPgError
 	c.OnPgError = func(conn *pgconn.PgConn, err *pgconn.PgError) bool {
 		// A connection has no process ID until it is accepted.
 		if conn.PID() != 0 {

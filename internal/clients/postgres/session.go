@@ -101,7 +101,8 @@ func requireSessionPooling(ctx context.Context, conn *pgconn.PgConn, plain *pgco
 		_ = socket.Close() // After an interrupted read, pgconn would keep it for a while.
 	}()
 
-	answers, pending := make(chan string, 1), false
+	answers := make(chan string, 1)
+	pending := false
 	for range probeRounds {
 		// Asking twice exposes a pool that alternates between two processes.
 		for range 2 {
@@ -118,7 +119,8 @@ func requireSessionPooling(ctx context.Context, conn *pgconn.PgConn, plain *pgco
 		}
 		select {
 		case backend := <-answers:
-			if pending = false; backend == own {
+			pending = false
+			if backend == own {
 				return ErrTransactionPooling
 			}
 		case <-time.After(probeWait):

@@ -95,9 +95,11 @@ func MarkSeen(ctx context.Context, db DB, clusterID string, now time.Time, uids 
 // MarkSuperseded records the successors of missing Subscriptions, by uid, and
 // deletes the provisional charges of those Subscriptions.
 func MarkSuperseded(ctx context.Context, db DB, clusterID string, successorOf map[string]string) error {
-	uids, successors := make([]string, 0, len(successorOf)), make([]string, 0, len(successorOf))
+	uids := make([]string, 0, len(successorOf))
+	successors := make([]string, 0, len(successorOf))
 	for uid, successor := range successorOf {
-		uids, successors = append(uids, uid), append(successors, successor)
+		uids = append(uids, uid)
+		successors = append(successors, successor)
 	}
 	return markRecords(ctx, db, "superseded", sqlFile("mark_superseded"), uids, pgx.StrictNamedArgs{"cluster_id": clusterID, "successors": successors})
 }
@@ -117,9 +119,13 @@ func DeactivateMissing(ctx context.Context, pool *pgxpool.Pool, clusterID string
 	if len(records) == 0 {
 		return nil, nil
 	}
-	uids, times, restores := make([]string, len(records)), make([]time.Time, len(records)), make([]int32, len(records))
+	uids := make([]string, len(records))
+	times := make([]time.Time, len(records))
+	restores := make([]int32, len(records))
 	for i := range records {
-		uids[i], times[i], restores[i] = records[i].UID, records[i].LastSeenAt, records[i].Restores
+		uids[i] = records[i].UID
+		times[i] = records[i].LastSeenAt
+		restores[i] = records[i].Restores
 	}
 	var deactivated []string
 	// The INSERT needs a snapshot taken after the lock, whatever the server's default.

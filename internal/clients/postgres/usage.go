@@ -75,7 +75,8 @@ func basisColumn(m meter.Name) string { return string(m) + "_basis" }
 func activePeriodRows(subscriptions iter.Seq[MeteredSubscription]) iter.Seq2[[]any, error] {
 	return func(yield func([]any, error) bool) {
 		var row []any
-		n, meters := int32(0), meter.Requestable()
+		n := int32(0)
+		meters := meter.Requestable()
 		for s := range subscriptions {
 			row = append(row[:0], n, s.VersionID, s.Payer, s.Active.ActivatedAt.Unix(), s.activeToUnix(), s.FirstWindow, s.EndWindow)
 			for _, m := range meters {
@@ -245,8 +246,12 @@ func (q UsageQuery) args(byNamespace bool) pgx.StrictNamedArgs {
 	meters := meter.Requestable()
 	bases := make([][]string, len(meters))
 	for s := range q.Inline {
-		versions, from, to = append(versions, s.VersionID), append(from, s.Active.ActivatedAt.Unix()), append(to, s.activeToUnix())
-		firsts, ends, payers = append(firsts, s.FirstWindow), append(ends, s.EndWindow), append(payers, s.Payer)
+		versions = append(versions, s.VersionID)
+		from = append(from, s.Active.ActivatedAt.Unix())
+		to = append(to, s.activeToUnix())
+		firsts = append(firsts, s.FirstWindow)
+		ends = append(ends, s.EndWindow)
+		payers = append(payers, s.Payer)
 		for i, m := range meters {
 			bases[i] = append(bases[i], string(s.Meters.Basis(m)))
 		}
@@ -254,7 +259,11 @@ func (q UsageQuery) args(byNamespace bool) pgx.StrictNamedArgs {
 	for i, m := range meters {
 		args[basisColumn(m)] = bases[i]
 	}
-	args["version_ids"], args["active_from"], args["active_to"], args["first_windows"], args["end_windows"] = versions, from, to, firsts, ends
+	args["version_ids"] = versions
+	args["active_from"] = from
+	args["active_to"] = to
+	args["first_windows"] = firsts
+	args["end_windows"] = ends
 	args["payers"] = payers
 	return args
 }

@@ -38,8 +38,11 @@ func (f SourceFilter) addTo(args pgx.StrictNamedArgs, hours Hours) pgx.StrictNam
 	for h := hours.First; h.Before(hours.End); h = h.Add(hour.Length) {
 		starts = append(starts, h)
 	}
-	args["hours"], args["namespaces"] = starts, f.Namespaces
-	args["controllers"], args["pods"], args["kinds"] = f.Controllers, f.Pods, f.Kinds
+	args["hours"] = starts
+	args["namespaces"] = f.Namespaces
+	args["controllers"] = f.Controllers
+	args["pods"] = f.Pods
+	args["kinds"] = f.Kinds
 	return args
 }
 
@@ -61,7 +64,8 @@ func ChargedAggregations(ctx context.Context, db DB, s Scope, hours Hours) ([]Us
 	err := Each(ctx, db, NewQuery("read the aggregations", sqlFile("charged_aggregations"), s.during(hours)), func(r *row) error {
 		switch last := &queries[len(queries)-1]; {
 		case first:
-			first, last.Aggregation = false, r.Aggregation
+			first = false
+			last.Aggregation = r.Aggregation
 		case last.Aggregation != r.Aggregation:
 			last.End = r.Hour
 			queries = append(queries, UsageQuery{ClusterID: s.ClusterID, Aggregation: r.Aggregation, First: r.Hour, End: hours.End})

@@ -155,9 +155,11 @@ func statusHint(status int) string {
 
 func (c *Client) send(ctx context.Context, q Query, token, method string) (*http.Response, error) {
 	path, form := q.form()
-	u, body := c.api.URL(path, nil), form.Encode()
+	u := c.api.URL(path, nil)
+	body := form.Encode()
 	if method == http.MethodGet {
-		u.RawQuery, body = body, ""
+		u.RawQuery = body
+		body = ""
 	}
 	request, err := http.NewRequestWithContext(ctx, method, u.String(), strings.NewReader(body))
 	if err != nil {

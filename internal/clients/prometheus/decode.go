@@ -146,7 +146,9 @@ func (d *decoder) checkType() error {
 
 func (d *decoder) series() error {
 	s := &d.current
-	s.Labels, s.Samples, s.Invalid = s.Labels[:0], s.Samples[:0], s.Invalid[:0]
+	s.Labels = s.Labels[:0]
+	s.Samples = s.Samples[:0]
+	s.Invalid = s.Invalid[:0]
 	hasSamples := false
 	err := d.object(func(name string) error {
 		switch name {
@@ -252,7 +254,8 @@ func readSamples(s *series.Series, value []byte, list bool) error {
 		if err := addSample(s, at, text); err != nil {
 			return err
 		}
-		last, rest = at, strings.TrimPrefix(after, ",")
+		last = at
+		rest = strings.TrimPrefix(after, ",")
 	}
 	return nil
 }

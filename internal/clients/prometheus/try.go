@@ -107,6 +107,7 @@ func (t Trial) failed(field string, err error) Trial {
 }
 
 func (t Trial) with(f Finding, format string, args ...any) Trial {
-	t.Finding, t.Message = f, fmt.Sprintf(format, args...)
+	t.Finding = f
+	t.Message = fmt.Sprintf(format, args...)
 	return t
 }

@@ -147,7 +147,8 @@ func (s *Sender) options(ctx context.Context) []mail.Option {
 	policy := mail.TLSMandatory
 	switch c.Security {
 	case Implicit:
-		dial, policy = (&tls.Dialer{Config: s.tls}).DialContext, mail.NoTLS
+		dial = (&tls.Dialer{Config: s.tls}).DialContext
+		policy = mail.NoTLS
 	case None:
 		policy = mail.NoTLS
 	case StartTLS:

@@ -46,7 +46,8 @@ func paginated(lw toolscache.ListerWatcherWithContext) toolscache.ListerWatcher 
 		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
 			// The server ignores the limit for resourceVersion 0. The most recent version
 			// satisfies any requested one.
-			o.ResourceVersion, o.ResourceVersionMatch = "", ""
+			o.ResourceVersion = ""
+			o.ResourceVersionMatch = ""
 			list, _, err := pages.ListWithAlloc(ctx, o)
 			return list, err
 		},

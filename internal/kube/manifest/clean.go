@@ -84,7 +84,8 @@ func diagnose(text []byte, failure error) error {
 			continue
 		}
 		// The parser reports the mistake's line or an earlier one, and rarely the next.
-		culprit, number := 0, 0
+		culprit := 0
+		number := 0
 		for line := range bytes.Lines(text) {
 			if number++; culprit < max(reported-1, 1) && m.pattern.Match(line) {
 				culprit = number
@@ -135,7 +136,8 @@ func eachScalar(text []byte, visit func(key, scalar *goyaml.Node) error) error {
 			return visit(key, n)
 		}
 		for i, child := range n.Content {
-			if key = nil; n.Kind == goyaml.MappingNode {
+			key = nil
+			if n.Kind == goyaml.MappingNode {
 				key = n.Content[i-i%2]
 			}
 			if err := walk(key, child); err != nil {

@@ -53,7 +53,8 @@ func ControllerManager(t testing.TB, controllers ...string) {
 	if err != nil {
 		t.Fatalf("cannot open a log for the controller manager: %v", err)
 	}
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout = log
+	cmd.Stderr = log
 	if err := cmd.Start(); err != nil {
 		t.Fatalf("cannot start the controller manager: %v", err)
 	}

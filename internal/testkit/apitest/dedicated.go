@@ -79,7 +79,8 @@ func (s *Server) StartEtcd() { s.do("start etcd", s.env.ControlPlane.Etcd.Start)
 // back to that backup, including resourceVersions.
 func (s *Server) Snapshot() (restore func()) {
 	s.t.Helper()
-	data, saved := s.env.ControlPlane.Etcd.DataDir, filepath.Join(s.t.TempDir(), "snapshot")
+	data := s.env.ControlPlane.Etcd.DataDir
+	saved := filepath.Join(s.t.TempDir(), "snapshot")
 	s.KillEtcd()
 	s.do("back up etcd", func() error { return os.CopyFS(saved, os.DirFS(data)) })
 	s.StartEtcd()

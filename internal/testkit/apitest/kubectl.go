@@ -26,7 +26,9 @@ func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 		var out, stderr bytes.Buffer
 		cmd := exec.Command(filepath.Join(dir, "kubectl"), args...)
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+file, "KUBECACHEDIR="+filepath.Join(configDir, "cache"))
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &stderr
+		cmd.Stdin = strings.NewReader(stdin)
+		cmd.Stdout = &out
+		cmd.Stderr = &stderr
 		if err := cmd.Run(); err != nil {
 			return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, &stderr)
 		}

@@ -24,7 +24,8 @@ func Tenant(name string) map[string]string { return map[string]string{"stakater.
 func (db *DB) Account(a Account) Account {
 	db.t.Helper()
 	db.lastID++
-	a.UID, a.At = cmp.Or(a.UID, fmt.Sprintf("%08x-0000-4000-9000-%012d", db.uidPrefix, db.lastID)), cmp.Or(a.At, At("2027-01"))
+	a.UID = cmp.Or(a.UID, fmt.Sprintf("%08x-0000-4000-9000-%012d", db.uidPrefix, db.lastID))
+	a.At = cmp.Or(a.At, At("2027-01"))
 	spec := fmt.Sprintf(`{"namespaceSelector": {"matchLabels": {"stakater.com/tenant": %q}}`, cmp.Or(a.Tenant, a.Name))
 	if a.Terms != "" {
 		spec += ", " + a.Terms
@@ -48,7 +49,8 @@ func (db *DB) DeleteAccount(a Account, at time.Time) {
 // for storage, 40 are short of the minimum of 150. A credit pays 120, so acme owes 30.
 func (db *DB) Contract(acme Account) Account {
 	db.t.Helper()
-	acme.Name, acme.Terms = "acme", `"discounts": [{"id": "contract", "percent": "10", "meters": ["cpuHour"]}],
+	acme.Name = "acme"
+	acme.Terms = `"discounts": [{"id": "contract", "percent": "10", "meters": ["cpuHour"]}],
 		"minimum": {"amount": "150", "currency": "EUR"}, "credits": [{"id": "starter", "amount": "120", "currency": "EUR"}],
 		"billTo": {"name": "<b>Acme</b> GmbH", "address": ["Hauptstrasse 1"], "reference": "PO-4711"}`
 	member := func(namespace, tenant, parent, scope string, cores int64) Subscription {

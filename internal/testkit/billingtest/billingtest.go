@@ -105,7 +105,8 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	db.lastID++
 	s.VersionID = db.lastID
 	s.UID = cmp.Or(s.UID, fmt.Sprintf("%08x-0000-4000-8000-%012d", db.uidPrefix, s.VersionID))
-	s.Offering, s.ActivatedAt = cmp.Or(s.Offering, "catalogue/standard"), cmp.Or(s.ActivatedAt, At("2027-01"))
+	s.Offering = cmp.Or(s.Offering, "catalogue/standard")
+	s.ActivatedAt = cmp.Or(s.ActivatedAt, At("2027-01"))
 	var deactivated, deleted *time.Time
 	if s.Released {
 		s.DeactivatedAt = cmp.Or(s.DeactivatedAt, s.ActivatedAt)
@@ -114,7 +115,8 @@ func (db *DB) Subscription(s Subscription) Subscription {
 	if !s.DeactivatedAt.IsZero() {
 		deactivated = &s.DeactivatedAt
 	}
-	offeringSpec, spec := "{}", "{}"
+	offeringSpec := "{}"
+	spec := "{}"
 	if s.ShareIdle {
 		offeringSpec = `{"pricing": {"shareIdle": true}}`
 	}

@@ -31,7 +31,8 @@ func Options() options.Options {
 	}
 	// In this process, which saves building solarctl.
 	o.Charts = func(_ context.Context, chart images.Chart) (images.Report, error) { return engine.Inspect(chart) }
-	o.Settle, o.PruneDelay = 50*time.Millisecond, 200*time.Millisecond
+	o.Settle = 50 * time.Millisecond
+	o.PruneDelay = 200 * time.Millisecond
 
 	return o
 }

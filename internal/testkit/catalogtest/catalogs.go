@@ -36,11 +36,13 @@ func Parse(text string) []snapshot.ComponentVersion {
 		name, tags, _ := strings.Cut(strings.TrimSpace(head), " ")
 		namespace, component, ok := strings.Cut(name, "/")
 		if !ok {
-			namespace, component = Namespace, name
+			namespace = Namespace
+			component = name
 		}
 		for tag := range strings.FieldsSeq(tags) {
 			v := Version(component, strings.TrimSuffix(tag, "!"), parseDependencies(needs)...)
-			v.Ref.Namespace, v.Deleting = namespace, v.Tag != tag
+			v.Ref.Namespace = namespace
+			v.Deleting = v.Tag != tag
 			versions = append(versions, v)
 		}
 	}
@@ -53,7 +55,8 @@ func parseDependencies(text string) []snapshot.Dependency {
 		if component, requirement, ok := strings.Cut(strings.TrimSpace(need), " "); ok {
 			d := Needs(component, requirement)
 			if exact, ok := strings.CutPrefix(requirement, "@"); ok {
-				d.Requirement, d.ReferencedVersion = exact, exact
+				d.Requirement = exact
+				d.ReferencedVersion = exact
 			}
 			dependencies = append(dependencies, d)
 		}

@@ -38,14 +38,17 @@ func (cfg Config) eventually(ctx context.Context, check func(context.Context) ([
 // the last change, not the polls after it, whose duration depends on the machine.
 func (cfg Config) converged(ctx context.Context) ([]string, error) {
 	var last map[string]string
-	quiet, changes := 0, 0
+	quiet := 0
+	changes := 0
 	check := func(ctx context.Context) ([]string, error) {
 		now, err := cfg.versions(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if quiet++; !maps.Equal(last, now) {
-			last, quiet, changes = now, 0, changes+1
+			last = now
+			quiet = 0
+			changes = changes + 1
 		}
 		if quiet < cfg.QuietPolls {
 			return []string{fmt.Sprintf("Convergence: objects were unchanged for only %d of %d polls", quiet, cfg.QuietPolls)}, nil
@@ -110,7 +113,8 @@ func (cfg Config) records(ctx context.Context) ([]string, error) {
 	missing := maps.Clone(cfg.Records)
 	for i := range l.Items {
 		j := &l.Items[i]
-		key, history := client.ObjectKeyFromObject(j), j.Status.ExecutionHistory
+		key := client.ObjectKeyFromObject(j)
+		history := j.Status.ExecutionHistory
 		delete(missing, key)
 		if want, known := cfg.Records[key]; known && len(history) != min(want, v1alpha1.MaxExecutionHistory) {
 			found = append(found, fmt.Sprintf("ExecutionHistory: %s has %d records after %d runs", key, len(history), want))

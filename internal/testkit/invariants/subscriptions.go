@@ -24,7 +24,8 @@ func (cfg Config) activePeriods(ctx context.Context) ([]string, error) {
 	var found []string
 	for i := range all {
 		s := &all[i]
-		from, to := s.Status.ActivatedAt, s.Status.DeactivatedAt
+		from := s.Status.ActivatedAt
+		to := s.Status.DeactivatedAt
 		if from != nil && to != nil && to.Before(from) {
 			found = append(found, fmt.Sprintf("StableTimestamps: %s/%s was deactivated at %s, before its activation at %s", s.Namespace, s.Name, to, from))
 		}

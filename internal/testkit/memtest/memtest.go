@@ -42,7 +42,8 @@ func (p Peak) String() string {
 // memory of the process, excluding its children.
 func CombinedOutput(cmd *exec.Cmd) ([]byte, Peak, error) {
 	var output bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &output, &output
+	cmd.Stdout = &output
+	cmd.Stderr = &output
 	if err := cmd.Start(); err != nil {
 		return nil, Peak{}, err
 	}
@@ -59,7 +60,8 @@ func CombinedOutput(cmd *exec.Cmd) ([]byte, Peak, error) {
 // mark for anonymous memory. stop is idempotent. It returns an error if no
 // sample was taken, so that a limit check cannot pass on a zero value.
 func Watch(pid int) (stop func() (Peak, error)) {
-	done, result := make(chan struct{}), make(chan Peak)
+	done := make(chan struct{})
+	result := make(chan Peak)
 	peak := sample(pid)
 	go func() {
 		ticker := time.NewTicker(sampleInterval)

@@ -126,15 +126,19 @@ func (i *Issuer) token(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, `{"error": "invalid_client"}`, http.StatusUnauthorized)
 		return
 	}
-	refreshed, verifier := r.FormValue("grant_type") == "refresh_token", sha256.Sum256([]byte(r.FormValue("code_verifier")))
+	refreshed := r.FormValue("grant_type") == "refresh_token"
+	verifier := sha256.Sum256([]byte(r.FormValue("code_verifier")))
 	g, found := i.grants[r.FormValue("code")+r.FormValue("refresh_token")]
 	if !found || !refreshed && g.challenge != encode(verifier[:]) {
 		http.Error(w, `{"error": "invalid_grant"}`, http.StatusBadRequest)
 		return
 	}
 	delete(i.grants, r.FormValue("code"))
-	id, access, refresh := i.IDToken(g.user, refreshed), rand.Text(), rand.Text()
-	i.grants[refresh], i.issued = g, append(i.issued, id, access, refresh)
+	id := i.IDToken(g.user, refreshed)
+	access := rand.Text()
+	refresh := rand.Text()
+	i.grants[refresh] = g
+	i.issued = append(i.issued, id, access, refresh)
 	i.respond(w, map[string]any{"token_type": "Bearer", "expires_in": 3600, "id_token": id, "access_token": access, "refresh_token": refresh})
 }
 

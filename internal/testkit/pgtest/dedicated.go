@@ -127,9 +127,12 @@ func (s *Server) OnSmallDisk() DB {
 // unprivileged user namespaces.
 func mountNamespace() *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
-	if uid, gid := os.Geteuid(), os.Getegid(); uid != 0 {
+	uid := os.Geteuid()
+	gid := os.Getegid()
+	if uid != 0 {
 		const mount = 21 // CAP_SYS_ADMIN
-		attr.Cloneflags, attr.AmbientCaps = syscall.CLONE_NEWUSER, []uintptr{mount}
+		attr.Cloneflags = syscall.CLONE_NEWUSER
+		attr.AmbientCaps = []uintptr{mount}
 		attr.UidMappings = []syscall.SysProcIDMap{{ContainerID: uid, HostID: uid, Size: 1}}
 		attr.GidMappings = []syscall.SysProcIDMap{{ContainerID: gid, HostID: gid, Size: 1}}
 	}

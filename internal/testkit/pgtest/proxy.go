@@ -61,7 +61,8 @@ func NewProxy(t testing.TB, dsn string) *Proxy {
 func (p *Proxy) DropCommitAck(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.dropAt, p.seen = n, 0
+	p.dropAt = n
+	p.seen = 0
 }
 
 // Commits returns the number of commits since the last call of DropCommitAck.

@@ -120,7 +120,8 @@ func (in *Installation) StartController(now time.Time, flags ...string) (stop fu
 	var log bytes.Buffer
 	cmd := in.command(in.Env, "--mode=controller", "--health-probe-bind-address=0", "--zap-log-level=error", ClockOffset(now))
 	cmd.Args = append(cmd.Args, flags...)
-	cmd.Stdout, cmd.Stderr = &log, &log
+	cmd.Stdout = &log
+	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
 		in.t.Fatal(err)
 	}

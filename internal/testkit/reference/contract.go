@@ -102,7 +102,8 @@ func (l *Ledger) Add(e Entry) {
 // the closed months that have changed.
 func (l *Ledger) Close(month string, c Contract) map[Line]int64 {
 	before := maps.Clone(l.billed)
-	l.contracts[month], l.changed[month] = c, true
+	l.contracts[month] = c
+	l.changed[month] = true
 	maps.DeleteFunc(l.billed, func(line Line, _ int64) bool { return line.Kind == "credit" })
 	currencies := map[string]bool{}
 	for _, e := range l.entries {
@@ -169,7 +170,8 @@ func (s *settlement) run(c Contract) {
 // charges books charges, corrections and monthly terms.
 func (s *settlement) charges() {
 	type pool struct{ offering, subscription, source string }
-	quantities, amounts := map[pool]*big.Rat{}, map[pool]int64{}
+	quantities := map[pool]*big.Rat{}
+	amounts := map[pool]int64{}
 	for _, e := range s.entries {
 		if e.Month != s.month || e.Currency != s.currency || e.Kind == "credit" {
 			continue
@@ -201,9 +203,11 @@ func (t MonthlyTerms) weigh(quantity *big.Rat) *big.Rat {
 	if rest.Sub(rest, number(cmp.Or(t.Included, "0"))).Sign() < 0 {
 		return new(big.Rat)
 	}
-	graduated, lower := new(big.Rat), new(big.Rat)
+	graduated := new(big.Rat)
+	lower := new(big.Rat)
 	for _, tier := range t.Tiers.Steps {
-		factor, upper := big.NewRat(tier.FactorMilli, 1000), rest
+		factor := big.NewRat(tier.FactorMilli, 1000)
+		upper := rest
 		last := tier.UpTo == "" || rest.Cmp(number(tier.UpTo)) <= 0
 		if !last {
 			upper = number(tier.UpTo)
@@ -241,18 +245,22 @@ func (s *settlement) discounts(all []Term) {
 func (s *settlement) credits(all []Term) {
 	credits := slices.DeleteFunc(slices.Clone(all), func(c Term) bool { return c.Currency != s.currency || !c.active(s.month) })
 	slices.SortFunc(credits, func(a, b Term) int { return cmp.Or(cmp.Compare(a.last(), b.last()), cmp.Compare(a.ID, b.ID)) })
-	left, draws := s.total(), make([]int64, len(credits))
+	left := s.total()
+	draws := make([]int64, len(credits))
 	for i, credit := range credits {
-		line, balance := Line{s.currency, s.month, "prepaid", credit.ID}, credit.Micros()-s.drawn(credit.ID)
+		line := Line{s.currency, s.month, "prepaid", credit.ID}
+		balance := credit.Micros() - s.drawn(credit.ID)
 		if _, closed := s.limits[line]; !closed {
 			s.limits[line] = balance
 		}
 		draw := min(left, balance, s.limits[line])
 		for subset := range 1 << i {
-			set, paid := []Term{credit}, int64(0)
+			set := []Term{credit}
+			paid := int64(0)
 			for j := range i {
 				if subset>>j&1 == 1 {
-					set, paid = append(set, credits[j]), paid+draws[j]
+					set = append(set, credits[j])
+					paid = paid + draws[j]
 				}
 			}
 			draw = min(draw, s.covered(set)-paid)

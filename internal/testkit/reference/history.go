@@ -124,10 +124,12 @@ func (r *Rerating) offeringFor(record *Record, hour time.Time, meter string) (Of
 // feeAt returns the fee of a final hour after all re-ratings, or nil, and its currency.
 func (h *History) feeAt(record *Record, hour time.Time) (*Fee, string) {
 	finalized := record.runs[slices.IndexFunc(record.runs, func(r run) bool { return hour.Before(r.until) })]
-	fee, currency := record.Offering.Fee, cmp.Or(record.Offering.FeeCurrency, finalized.currency)
+	fee := record.Offering.Fee
+	currency := cmp.Or(record.Offering.FeeCurrency, finalized.currency)
 	for _, r := range h.reratings {
 		if o, ok := r.offeringFor(record, hour, FeeMeter); ok && (o.Fee != nil || len(r.Meters) > 0) {
-			fee, currency = o.Fee, cmp.Or(o.FeeCurrency, currency)
+			fee = o.Fee
+			currency = cmp.Or(o.FeeCurrency, currency)
 		}
 	}
 	return fee, currency

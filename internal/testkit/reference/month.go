@@ -34,7 +34,8 @@ type Month struct {
 
 // Owed returns the month that begins at start.
 func (h *History) Owed(start time.Time) Month {
-	m, end := Month{Amounts: map[Item]int64{}, start: start}, start.AddDate(0, 1, 0)
+	m := Month{Amounts: map[Item]int64{}, start: start}
+	end := start.AddDate(0, 1, 0)
 	for _, record := range h.Records {
 		h.addFees(&m, record, earlier(end, record.Final()))
 	}
@@ -82,7 +83,9 @@ func (h *History) addUsage(m *Month, hour time.Time, meter string) {
 		payers []payer
 		shares []Share
 	)
-	rows, divisor, measured := h.Hours[hour].Rows, new(big.Rat), new(big.Rat)
+	rows := h.Hours[hour].Rows
+	divisor := new(big.Rat)
+	measured := new(big.Rat)
 	for _, record := range h.Records {
 		p := h.priceAt(record, hour, meter)
 		if p.meter == nil || !hour.Before(record.Final()) {
@@ -90,7 +93,8 @@ func (h *History) addUsage(m *Month, hour time.Time, meter string) {
 		}
 		rate, rated := p.book.Rates[meter]
 		who := payer{record.subscription(nil), *p.meter, rated}
-		if payers = append(payers, who); !rated {
+		payers = append(payers, who)
+		if !rated {
 			continue
 		}
 		own := who.total(hour, rows...)
@@ -111,7 +115,8 @@ func (h *History) addUsage(m *Month, hour time.Time, meter string) {
 		divisor = measured
 	}
 	for _, s := range shares {
-		s.Idle, s.Micros = true, floor(product(s.Cost, s.Quantity, new(big.Rat).Inv(divisor)))
+		s.Idle = true
+		s.Micros = floor(product(s.Cost, s.Quantity, new(big.Rat).Inv(divisor)))
 		m.Amounts[s.Item] += s.Micros
 		m.Shares = append(m.Shares, s)
 	}
@@ -143,13 +148,16 @@ func unbilled(meter string, hour time.Time, row Allocation, payers []payer) *big
 	sum := new(big.Rat)
 	for i, from := range cuts[:len(cuts)-1] {
 		quantity, ran := Subscription{Activated: from, Deactivated: cuts[i+1]}.quantity(meter, hour, row)
-		charged, largest := false, new(big.Rat)
+		charged := false
+		largest := new(big.Rat)
 		for _, p := range payers {
-			p.Activated, p.Deactivated = later(p.Activated, from), earlier(cmp.Or(p.Deactivated, row.End), cuts[i+1])
+			p.Activated = later(p.Activated, from)
+			p.Deactivated = earlier(cmp.Or(p.Deactivated, row.End), cuts[i+1])
 			own := p.total(hour, row)
 			charged = charged || p.rated && own.Sign() > 0
 			if own.Cmp(largest) > 0 {
-				largest, quantity = own, own
+				largest = own
+				quantity = own
 			}
 		}
 		if ran && !charged {

@@ -22,7 +22,8 @@ var (
 func RandomRows(r *rand.Rand, hour time.Time, books []*PriceBook, n int) []Allocation {
 	rows := make([]Allocation, n)
 	for i := range rows {
-		start, end := hour, hour.Add(time.Hour)
+		start := hour
+		end := hour.Add(time.Hour)
 		if r.IntN(3) == 0 {
 			start = hour.Add(time.Duration(r.IntN(3600)) * time.Second)
 			end = start.Add(time.Duration(r.IntN(int(hour.Add(time.Hour).Sub(start)/time.Second)+1)) * time.Second)
@@ -132,7 +133,9 @@ func AddRequests(r *rand.Rand, rows []Allocation) []Allocation {
 		return decimal(r, below)
 	}
 	for i := range rows {
-		rows[i].CPURequest, rows[i].RAMRequest, rows[i].GPUCount = sometimes(8), sometimes(64<<30), decimal(r, 4)
+		rows[i].CPURequest = sometimes(8)
+		rows[i].RAMRequest = sometimes(64 << 30)
+		rows[i].GPUCount = decimal(r, 4)
 	}
 	return rows
 }

@@ -24,7 +24,8 @@ func RandomMonthlyTerms(r *rand.Rand) MonthlyTerms {
 func RandomDiscounts(r *rand.Rand, months, meters []string) (all []Term) {
 	for i := range r.IntN(4) {
 		d := randomTerm(r, months, meters)
-		d.ID, d.Percent = fmt.Sprint("discount-", i), fmt.Sprintf("%d.%d", r.IntN(60), i+1)
+		d.ID = fmt.Sprint("discount-", i)
+		d.Percent = fmt.Sprintf("%d.%d", r.IntN(60), i+1)
 		all = append(all, d)
 	}
 	return all
@@ -35,11 +36,14 @@ func RandomContract(r *rand.Rand, months, meters, currencies []string) Contract 
 	c := Contract{Discounts: RandomDiscounts(r, months, meters)}
 	if r.IntN(2) == 0 {
 		c.Minimum = randomTerm(r, months, nil)
-		c.Minimum.Amount, c.Minimum.Currency = strconv.Itoa(1+r.IntN(500)), pick(r, currencies)
+		c.Minimum.Amount = strconv.Itoa(1 + r.IntN(500))
+		c.Minimum.Currency = pick(r, currencies)
 	}
 	for _, id := range r.Perm(r.IntN(5)) {
 		credit := randomTerm(r, months, meters)
-		credit.ID, credit.Amount, credit.Currency = fmt.Sprint("credit-", id), fmt.Sprintf("%d.%02d", 1+r.IntN(400), r.IntN(100)), pick(r, currencies)
+		credit.ID = fmt.Sprint("credit-", id)
+		credit.Amount = fmt.Sprintf("%d.%02d", 1+r.IntN(400), r.IntN(100))
+		credit.Currency = pick(r, currencies)
 		c.Credits = append(c.Credits, credit)
 	}
 	return c

@@ -180,7 +180,8 @@ func (s Subscription) Hour(hour time.Time, rows []Allocation) map[string]*big.In
 		if m.Name == "subscription" {
 			continue
 		}
-		total, used := new(big.Rat), false
+		total := new(big.Rat)
+		used := false
 		for _, row := range rows {
 			if !s.selects(row) || row.PriceBook == nil {
 				continue
@@ -236,7 +237,8 @@ func (s Subscription) billed(m Meter, hour time.Time, row Allocation) (*big.Rat,
 // unit, or false if they do not overlap. Averages are multiplied by the hours of the
 // overlap, and totals by its share of the row's duration.
 func (s Subscription) quantity(meter string, hour time.Time, row Allocation) (*big.Rat, bool) {
-	start, end := later(row.Start, hour), earlier(row.End, hour.Add(time.Hour))
+	start := later(row.Start, hour)
+	end := earlier(row.End, hour.Add(time.Hour))
 	whole := seconds(start, end)
 	start = later(start, s.Activated)
 	if !s.Deactivated.IsZero() {
@@ -246,7 +248,8 @@ func (s Subscription) quantity(meter string, hour time.Time, row Allocation) (*b
 	if span == 0 {
 		return nil, false
 	}
-	hours, share := big.NewRat(span, 3600), big.NewRat(span, whole)
+	hours := big.NewRat(span, 3600)
+	share := big.NewRat(span, whole)
 	gib := big.NewRat(1, 1<<30)
 	switch meter {
 	case "cpuHour":

@@ -104,7 +104,9 @@ func (h *Hosted) admit(w http.ResponseWriter, r *http.Request) bool {
 	defer h.mu.Unlock()
 	var repository, endpoint, reference string
 	if match := requestPattern.FindStringSubmatch(r.URL.Path); match != nil {
-		repository, endpoint, reference = match[1], match[2], match[3]
+		repository = match[1]
+		endpoint = match[2]
+		reference = match[3]
 	}
 	switch {
 	case r.URL.Path == "/token":
@@ -176,7 +178,8 @@ func (h *Hosted) challenge(w http.ResponseWriter, r *http.Request, repository st
 }
 
 func (h *Hosted) issueToken(w http.ResponseWriter, r *http.Request) {
-	granted, scopes := access{user: h.loggedIn(r)}, r.URL.Query()["scope"]
+	granted := access{user: h.loggedIn(r)}
+	scopes := r.URL.Query()["scope"]
 	if !granted.user && (r.Header.Get("Authorization") != "" || len(scopes) == 0) {
 		refuse(w, http.StatusUnauthorized, "UNAUTHORIZED", "")
 		return

@@ -61,7 +61,8 @@ func (r *Registry) Proxy(t T) *Proxy {
 func (p *Proxy) Intercept(match string, handler http.HandlerFunc) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.match, p.handler = match, handler
+	p.match = match
+	p.handler = handler
 }
 
 // TakeCounts returns and resets the request counts. A key is a method and an

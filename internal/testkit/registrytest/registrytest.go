@@ -88,7 +88,8 @@ http:
 		server.Close()
 		key, err := x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey)
 		must(t, err)
-		r.url, r.http = "https://", server.Client()
+		r.url = "https://"
+		r.http = server.Client()
 		r.Config.CABundle = pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 		config = fmt.Appendf(config, "  tls: {certificate: %q, key: %q}\n",
 			write("tls.crt", r.Config.CABundle), write("tls.key", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})))

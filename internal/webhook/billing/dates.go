@@ -34,7 +34,8 @@ func (v endDates) wrap(next admission.Handler) admission.Handler {
 			return next.Handle(ctx, req)
 		}
 		created := json.Unmarshal(req.OldObject.Raw, &before) != nil || before.Name == ""
-		end, now := objects.GateSubscription(&after).EndsAt, v.clock.Now().UTC().Truncate(time.Second)
+		end := objects.GateSubscription(&after).EndsAt
+		now := v.clock.Now().UTC().Truncate(time.Second)
 		if end.IsZero() || !end.Before(now) || end.Equal(objects.GateSubscription(&before).EndsAt) || created && v.restored(ctx, req.Namespace, &after) {
 			return next.Handle(ctx, req)
 		}

@@ -30,7 +30,8 @@ type priceBooks struct {
 func (v *priceBooks) Handle(ctx context.Context, req admission.Request) admission.Response {
 	var invalid error
 	found := inspect(req, func(before, after *v1alpha1.PriceBook) []warning.Warning {
-		book, now := objects.PriceBook(after), v.clock.Now()
+		book := objects.PriceBook(after)
+		now := v.clock.Now()
 		if len(book.Custom)+len(book.Scheduled) > 0 {
 			_, invalid = book.Validate()
 		}

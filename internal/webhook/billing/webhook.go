@@ -69,7 +69,8 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	}
 	offerings := &offerings{cache: mgr.GetClient(), live: mgr.GetAPIReader(), guard: s.Guard}
 	subscriptions := &subscriptions{cache: mgr.GetClient(), detectParentCycles: s.DetectParentCycles}
-	d, warnings := &startupGuard{}, admission.HandlerFunc(admitWithWarnings)
+	d := &startupGuard{}
+	warnings := admission.HandlerFunc(admitWithWarnings)
 
 	dates := endDates{clock: s.Clock, live: mgr.GetAPIReader()}
 	server := mgr.GetWebhookServer()

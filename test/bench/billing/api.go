@@ -46,7 +46,8 @@ func apiDuration(ctx context.Context, f *fixture) (_ bench.Measurement, err erro
 		return bench.Measurement{}, err
 	}
 	bareSum := strings.Replace(sumsSQL, " GROUP BY", " AND subscription_uid = ANY ('"+uids+"') GROUP BY", 1)
-	requests, sums := make([]time.Duration, apiSamples), make([]time.Duration, apiSamples)
+	requests := make([]time.Duration, apiSamples)
+	sums := make([]time.Duration, apiSamples)
 	for i := range apiSamples {
 		if sums[i], err = f.baseline(ctx, io.Discard, bareSum); err != nil {
 			return bench.Measurement{}, err

@@ -49,7 +49,8 @@ func (f *fixture) backfill(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(2)
 	// promtool reads its whole input for every block, so each block has its own.
-	first, end := monthStart.Unix(), monthStart.AddDate(0, 1, 0).Unix()
+	first := monthStart.Unix()
+	end := monthStart.AddDate(0, 1, 0).Unix()
 	for block := first - first%blockSeconds; block < end; block += blockSeconds {
 		group.Go(func() error {
 			input := filepath.Join(f.Dir, fmt.Sprint("samples-", block))

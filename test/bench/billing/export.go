@@ -29,7 +29,9 @@ func (d *digest) Write(p []byte) (int, error) {
 		}
 		d.currentRow = crc32.Update(d.currentRow, crc32.IEEETable, bytes.TrimRight(line, "\r\n"))
 		if complete {
-			d.rows, d.sum, d.currentRow = d.rows+1, d.sum+int64(d.currentRow), 0
+			d.rows = d.rows + 1
+			d.sum = d.sum + int64(d.currentRow)
+			d.currentRow = 0
 		}
 	}
 	return len(p), nil
@@ -43,7 +45,8 @@ func exportDuration(ctx context.Context, f *fixture) (bench.Measurement, error) 
 	if _, err := f.pool.Exec(ctx, "ANALYZE statements, statement_lines, billing_cutoffs"); err != nil {
 		return bench.Measurement{}, err
 	}
-	want, got := digest{}, digest{inHeader: true}
+	want := digest{}
+	got := digest{inHeader: true}
 	baseline, err := f.baseline(ctx, &want, exportSQL)
 	if err != nil {
 		return bench.Measurement{}, err

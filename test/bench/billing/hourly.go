@@ -53,7 +53,8 @@ func hourlyDuration(ctx context.Context, f *fixture) (bench.Measurement, error) 
 			faster[pinned.Month()] = stats
 		}
 	}
-	last, first := faster[time.January], faster[time.February]
+	last := faster[time.January]
+	first := faster[time.February]
 	return bench.Measurement{
 		Value: last.Wall.Seconds(), Baseline: first.Wall.Seconds(), Unit: "s",
 		Notes: []string{"last day's " + last.Usage.String(), "first day's " + first.Usage.String()},
@@ -105,7 +106,9 @@ func offering() v1alpha1.Offering {
 
 // subscription returns the nth Subscription of objects.sql as the run at pinned finds it.
 func subscription(n int, pinned time.Time) v1alpha1.Subscription {
-	namespace, name, activated := fmt.Sprint("team-", n/10), fmt.Sprint("service-", n), metav1.NewTime(monthStart)
+	namespace := fmt.Sprint("team-", n/10)
+	name := fmt.Sprint("service-", n)
+	activated := metav1.NewTime(monthStart)
 	s := v1alpha1.Subscription{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: namespace, Name: name, UID: uid(name), ResourceVersion: "1", Generation: 1,

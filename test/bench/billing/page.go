@@ -67,7 +67,8 @@ func (f *fixture) loadPage(ctx context.Context, now time.Time) (float64, error) 
 	}
 	defer stop()
 	node := inBrowserDir(ctx, "node", "bench.js", url+"#period="+month)
-	node.Env, node.Stderr = append(os.Environ(), "CHROMIUM="+chromium), f.Env.Progress
+	node.Env = append(os.Environ(), "CHROMIUM="+chromium)
+	node.Stderr = f.Env.Progress
 	out, err := node.Output()
 	if err != nil {
 		return 0, fmt.Errorf("cannot draw the page: %w", err)

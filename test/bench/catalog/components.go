@@ -34,7 +34,8 @@ func (f *fixture) versionCount() int { return f.componentCount() * versionsPerCo
 // pushComponents fills the registry.
 func (f *fixture) pushComponents(ctx context.Context) error {
 	return parallel(ctx, 4, f.versionCount(), func(_ context.Context, i int) error {
-		component, minor := i/versionsPerComponent, i%versionsPerComponent
+		component := i / versionsPerComponent
+		minor := i % versionsPerComponent
 		id := func(component int) string { return fmt.Sprintf("example.com/c%d:1.%d.0", component, minor) }
 		references := make([]string, 0, 2)
 		for back := range min(2, component%dependencyGroup) {

@@ -59,7 +59,8 @@ func (r *discoveryRun) firstScan(ctx context.Context) error {
 		return err
 	}
 	r.first = bench.Measurement{Value: time.Since(start).Seconds(), Unit: "s"}
-	requests, versions := 0, r.versionCount()
+	requests := 0
+	versions := r.versionCount()
 	for _, n := range r.proxy.TakeCounts() {
 		requests += n
 	}

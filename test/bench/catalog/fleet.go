@@ -88,7 +88,8 @@ func (f *fleet) createRelease(ctx context.Context, i int) error {
 
 // grow adds Targets until there are n, and waits until all have published every Release.
 func (f *fleet) grow(ctx context.Context, n int) error {
-	start, first := time.Now(), f.targets
+	start := time.Now()
+	first := f.targets
 	f.targets = n
 	err := f.awaitReleases(ctx, func(*v1alpha1.Release, *v1alpha1.Release) bool { return true }, func() error {
 		return parallel(ctx, writers, n-first, func(ctx context.Context, i int) error {
@@ -188,12 +189,15 @@ func (f *fleet) patch(ctx context.Context) (patchCost, error) {
 		return cost, errors.Join(err, cpuErr)
 	}
 	for resource, n := range before {
-		if cost.writes[resource] -= n; cost.writes[resource] == 0 {
+		cost.writes[resource] -= n
+		if cost.writes[resource] == 0 {
 			delete(cost.writes, resource)
 		}
 	}
 	// A RenderTask writes one tag, and an index two.
-	if tasks, tags := cost.writes["rendertasks"], f.proxy.TakeCounts()["PUT manifests"]; tasks != f.targets || tags != 3*f.targets {
+	tasks := cost.writes["rendertasks"]
+	tags := f.proxy.TakeCounts()["PUT manifests"]
+	if tasks != f.targets || tags != 3*f.targets {
 		return cost, fmt.Errorf("%d Targets took %d RenderTasks and %d tags, want 1 and 3 each", f.targets, tasks, tags)
 	}
 	return cost, f.checkPublished(ctx, version)

@@ -53,7 +53,8 @@ func measureRollout(ctx context.Context, env *bench.Env) (bench.Measurement, err
 func (f *fleet) pushBare(ctx context.Context, targets []v1alpha1.Target, tasks []v1alpha1.RenderTask) (float64, error) {
 	tags := map[string]string{} // By repository.
 	for i := range targets {
-		tags[index.Repository("", objects.Ref(&targets[i]))], tags[tasks[i].Spec.Repository] = index.CurrentTag, tasks[i].Spec.Tag
+		tags[index.Repository("", objects.Ref(&targets[i]))] = index.CurrentTag
+		tags[tasks[i].Spec.Repository] = tasks[i].Spec.Tag
 	}
 	var repositories []string
 	var copies []*artifact.Artifact
@@ -68,7 +69,8 @@ func (f *fleet) pushBare(ctx context.Context, targets []v1alpha1.Target, tasks [
 		if err != nil {
 			return 0, err
 		}
-		repositories, copies = append(repositories, repository), append(copies, packed)
+		repositories = append(repositories, repository)
+		copies = append(copies, packed)
 	}
 	start := time.Now()
 	err := parallel(ctx, writers, len(copies), func(ctx context.Context, i int) error {

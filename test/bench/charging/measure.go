@@ -40,7 +40,8 @@ func measure(ctx context.Context, env *bench.Env) (*results, error) {
 			return nil, err
 		}
 	}
-	f, other := &rounds[0], &rounds[1]
+	f := &rounds[0]
+	other := &rounds[1]
 	if other.first.Wall < f.first.Wall {
 		f, other = other, f
 	}

@@ -44,7 +44,8 @@ func (r *fixture) serve(hour *hourResponse) (stop func(), err error) {
 	mux := http.NewServeMux()
 	mux.Handle("GET /allocation/compute", hour)
 	server := httptest.NewServer(mux)
-	r.hour, r.url = hour, server.URL
+	r.hour = hour
+	r.url = server.URL
 	r.kubeconfig, err = r.Kubeconfig(api.URL())
 	return func() {
 		server.Close()
@@ -86,7 +87,9 @@ func fastest(before, now runner.Stats) runner.Stats {
 	}
 	now.Memory = now.Memory.Max(before.Memory)
 	if before.Wall < now.Wall {
-		now.Wall, now.CPU, now.Usage = before.Wall, before.CPU, before.Usage
+		now.Wall = before.Wall
+		now.CPU = before.CPU
+		now.Usage = before.Usage
 	}
 	return now
 }

@@ -47,7 +47,9 @@ func newHour(n int) *hourResponse {
 			text.WriteByte(',')
 		}
 		part := strings.Split(name, "/")
-		namespace, podName, container := part[0], part[1], part[2]
+		namespace := part[0]
+		podName := part[1]
+		container := part[2]
 		component := podName[:strings.LastIndexByte(podName[:strings.LastIndexByte(podName, '-')], '-')]
 		names += len(name)
 		window := `"start":"` + startMark + `","end":"` + endMark + `"`
@@ -67,7 +69,8 @@ func newHour(n int) *hourResponse {
 			h.pieces = append(h.pieces, rest)
 			break
 		}
-		h.pieces, h.ends = append(h.pieces, rest[:at]), append(h.ends, rest[at] == endMark[0])
+		h.pieces = append(h.pieces, rest[:at])
+		h.ends = append(h.ends, rest[at] == endMark[0])
 		rest = rest[at+1:]
 	}
 	h.bytes = int64(text.Len() + 19*len(h.ends))

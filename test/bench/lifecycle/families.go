@@ -147,7 +147,8 @@ func (f *fixture) rawRate(ctx context.Context, n int) (float64, error) {
 			return err
 		}
 		now := metav1.NewTime(f.clock.Now())
-		s.Status.ActivatedAt, s.Status.CompatibilityRoot = &now, string(s.UID)
+		s.Status.ActivatedAt = &now
+		s.Status.CompatibilityRoot = string(s.UID)
 		s.Report(v1alpha1.Ready(v1alpha1.ReasonActivationSucceeded, "every gate passes"), v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, "every gate passes"))
 		s.SetConditions(xpv2.ReconcileSuccess())
 		scratch[i] = s

@@ -78,7 +78,8 @@ func (f *fixture) reload(ctx context.Context, n int, flags ...string) (took time
 	err = f.wait(ctx, "a reconcile of every Subscription", func(ctx context.Context) (bool, error) {
 		done, err := f.reconciles(ctx)
 		if done != last {
-			last, took = done, f.clock.Since(start)
+			last = done
+			took = f.clock.Since(start)
 			return false, err
 		}
 		return done >= float64(n), err

@@ -57,7 +57,8 @@ func (f *fixture) measureMemory(ctx context.Context) (bench.Measurement, error) 
 		writes = api.Writes("subscriptions") - writes
 		note := fmt.Sprintf("%s with %d Subscriptions: %v, %.0f s, %d writes", start, n, peak, took.Seconds(), writes)
 		f.env.Logf("%s", note)
-		m.Value, m.Notes = max(m.Value, peak.MiB()), append(m.Notes, note)
+		m.Value = max(m.Value, peak.MiB())
+		m.Notes = append(m.Notes, note)
 	}
 	if writes > 0 {
 		return m, fmt.Errorf("the restart wrote Subscriptions %d times, want 0", writes)
@@ -97,7 +98,8 @@ func (f *fixture) copyObjects(ctx context.Context, api *memapi.Server, n int) er
 
 // copyOf returns the ith Subscription. It shares the unchanged fields with the original.
 func copyOf(original map[string]any, i int) map[string]any {
-	o, uid := maps.Clone(original), fmt.Sprintf("00000000-0000-4000-8000-%012d", i)
+	o := maps.Clone(original)
+	uid := fmt.Sprintf("00000000-0000-4000-8000-%012d", i)
 	for section, fields := range map[string]map[string]any{
 		"metadata": {"name": fmt.Sprintf("s-%d", i), "uid": uid, "labels": map[string]any{"crossplane.io/composite": fmt.Sprintf("tenant-%d", i)}},
 		"spec":     {"usageSources": []any{map[string]any{"namespace": fmt.Sprintf("ns-%d", i)}}},

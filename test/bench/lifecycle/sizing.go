@@ -76,7 +76,8 @@ func (all installations) chargeRun() bench.Measurement {
 
 func growth(cpu runner.CPUUsage, seconds bench.Curve, related ...bench.Curve) bench.Measurement {
 	m := seconds.LinearGrowth()
-	m.Related, m.Notes = related, append(m.Notes, cpu.String())
+	m.Related = related
+	m.Notes = append(m.Notes, cpu.String())
 	for _, c := range related {
 		m.Notes = append(m.Notes, c.Label+" by "+c.String())
 	}

@@ -77,7 +77,8 @@ func (f *fixture) waitForMirror(ctx context.Context, n int) error {
 func (f *fixture) waitForCount(ctx context.Context, state string, want int, count func(states) int) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	last, interval := -1, minCountInterval
+	last := -1
+	interval := minCountInterval
 	for {
 		s, err := f.metricStates(ctx)
 		if err != nil {
@@ -91,7 +92,8 @@ func (f *fixture) waitForCount(ctx context.Context, state string, want int, coun
 		if last >= 0 && now > last { // Wait half of the estimated remaining time.
 			next = min(interval*time.Duration(want-now)/time.Duration(2*(now-last)), 4*interval, maxCountInterval)
 		}
-		last, interval = now, max(next, minCountInterval)
+		last = now
+		interval = max(next, minCountInterval)
 		select {
 		case <-time.After(interval):
 		case <-ctx.Done(): // The next scrape reports it.

@@ -176,7 +176,8 @@ func (s *Server) create(w http.ResponseWriter, req *http.Request, r Resource) {
 	}
 	o, err := decode(text)
 	if err == nil {
-		o["apiVersion"], o["kind"] = r.apiVersion(), r.Kind
+		o["apiVersion"] = r.apiVersion()
+		o["kind"] = r.Kind
 		o.meta()["namespace"] = req.PathValue("namespace")
 		delete(o, "status")
 		o, err = s.store.create(r.Plural, o)
@@ -254,9 +255,11 @@ func (s *Server) list(w http.ResponseWriter, req *http.Request, r Resource) {
 	if to < len(all) {
 		m["continue"] = strconv.Itoa(to)
 	}
-	kind, apiVersion := r.Kind+"List", r.apiVersion()
+	kind := r.Kind + "List"
+	apiVersion := r.apiVersion()
 	if wantsMetadataOnly(req) {
-		kind, apiVersion = "PartialObjectMetadataList", "meta.k8s.io/v1"
+		kind = "PartialObjectMetadataList"
+		apiVersion = "meta.k8s.io/v1"
 		for i, o := range items {
 			items[i] = object{"kind": "PartialObjectMetadata", "apiVersion": apiVersion, "metadata": o["metadata"]}
 		}
@@ -271,7 +274,8 @@ func wantsMetadataOnly(req *http.Request) bool {
 // parseSelector returns a filter for the request's namespace and field selector.
 // Only equality is supported.
 func parseSelector(req *http.Request) (func(object) bool, error) {
-	namespace, fields := req.PathValue("namespace"), map[string]string{}
+	namespace := req.PathValue("namespace")
+	fields := map[string]string{}
 	if selector := req.URL.Query().Get("fieldSelector"); selector != "" {
 		for pair := range strings.SplitSeq(selector, ",") {
 			path, value, ok := strings.Cut(pair, "=")
@@ -317,7 +321,8 @@ func (s *Server) watch(w http.ResponseWriter, req *http.Request, r Resource, mat
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(http.StatusOK)
-	out, flush := json.NewEncoder(w), http.NewResponseController(w)
+	out := json.NewEncoder(w)
+	flush := http.NewResponseController(w)
 	for {
 		if err := flush.Flush(); err != nil {
 			return
@@ -356,14 +361,18 @@ func writeResult(w http.ResponseWriter, code int, o object, err error) {
 }
 
 func writeError(w http.ResponseWriter, err error) {
-	code, reason := http.StatusBadRequest, metav1.StatusReasonBadRequest
+	code := http.StatusBadRequest
+	reason := metav1.StatusReasonBadRequest
 	switch {
 	case errors.Is(err, errNotFound):
-		code, reason = http.StatusNotFound, metav1.StatusReasonNotFound
+		code = http.StatusNotFound
+		reason = metav1.StatusReasonNotFound
 	case errors.Is(err, errExists):
-		code, reason = http.StatusConflict, metav1.StatusReasonAlreadyExists
+		code = http.StatusConflict
+		reason = metav1.StatusReasonAlreadyExists
 	case errors.Is(err, errConflict):
-		code, reason = http.StatusConflict, metav1.StatusReasonConflict
+		code = http.StatusConflict
+		reason = metav1.StatusReasonConflict
 	}
 	writeJSON(w, code, status(code, reason, err.Error()))
 }

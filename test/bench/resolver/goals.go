@@ -60,7 +60,8 @@ func fastest(run func()) float64 {
 	best := math.Inf(1)
 	for range repetitions {
 		runtime.GC()
-		start, runs := cpuTime(), 0.0
+		start := cpuTime()
+		runs := 0.0
 		for ; runs == 0 || cpuTime()-start < 50*time.Millisecond; runs++ {
 			run()
 		}

@@ -85,7 +85,8 @@ func (r *Runner) spawnController(ctx context.Context, flags, variables []string)
 	defer log.Close() //nolint:errcheck // The child writes through its own descriptor.
 
 	cmd := r.command(ctx, append([]string{"--metrics-bind-address=" + address, "--metrics-secure=false", "--health-probe-bind-address=0"}, flags...), variables)
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout = log
+	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	if err := cmd.Start(); err != nil {

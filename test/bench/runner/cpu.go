@@ -126,7 +126,8 @@ func parseProcess(stat string) (process, bool) {
 	const tick = time.Second / 100 // USER_HZ, independent of the kernel's tick rate.
 
 	// The command name may contain spaces and parentheses.
-	from, to := strings.IndexByte(stat, '('), strings.LastIndexByte(stat, ')')
+	from := strings.IndexByte(stat, '(')
+	to := strings.LastIndexByte(stat, ')')
 	fields := strings.Fields(stat[to+1:])
 	if from < 0 || to < from || len(fields) < 15 {
 		return process{}, false

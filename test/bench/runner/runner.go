@@ -108,7 +108,9 @@ func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (s
 		if err != nil {
 			return fmt.Errorf("cannot run the provider: %w\n%s", err, output)
 		}
-		stats.Wall, stats.CPU, stats.Memory = time.Since(start), cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime(), peak
+		stats.Wall = time.Since(start)
+		stats.CPU = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+		stats.Memory = peak
 		return nil
 	})
 	return stats, err
@@ -118,7 +120,8 @@ func (r *Runner) Run(ctx context.Context, args []string, variables ...string) (s
 func (r *Runner) Stream(ctx context.Context, stdout io.Writer, args []string, variables ...string) (Stats, error) {
 	var stderr bytes.Buffer
 	cmd := r.command(ctx, args, variables)
-	cmd.Stdout, cmd.Stderr = stdout, &stderr
+	cmd.Stdout = stdout
+	cmd.Stderr = &stderr
 	start := time.Now()
 	if err := cmd.Start(); err != nil {
 		return Stats{}, err

@@ -36,7 +36,8 @@ func (a *Server) Handler() http.Handler {
 	}
 	version := metav1.GroupVersionForDiscovery{GroupVersion: v1alpha1.GroupVersion.String(), Version: v1alpha1.GroupVersion.Version}
 	group := metav1.APIGroup{Name: v1alpha1.GroupVersion.Group, Versions: []metav1.GroupVersionForDiscovery{version}, PreferredVersion: version}
-	group.APIVersion, group.Kind = "v1", "APIGroup"
+	group.APIVersion = "v1"
+	group.Kind = "APIGroup"
 	resources := metav1.APIResourceList{TypeMeta: metav1.TypeMeta{Kind: "APIResourceList", APIVersion: "v1"}, GroupVersion: v1alpha1.GroupVersion.String()}
 	for _, kind := range []string{"Subscription", "Offering", "PriceBook", "CostJob"} {
 		singular := strings.ToLower(kind)

@@ -27,7 +27,8 @@ func (s sections) addFlags() {
 			common = append(common, row)
 		}
 	})
-	s["provider flags"], s["catalog flags"] = table(flagColumns, common), table(flagColumns, catalog)
+	s["provider flags"] = table(flagColumns, common)
+	s["catalog flags"] = table(flagColumns, catalog)
 }
 
 // addVariables adds the variables in the provider's help text. Its first paragraph

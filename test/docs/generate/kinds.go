@@ -43,7 +43,8 @@ func (s sections) addKinds(name, dir, conditionsPage string) error {
 
 func kind(crd extv1.CustomResourceDefinition, conditionsPage string) string {
 	var out strings.Builder
-	name, version := crd.Spec.Names.Kind, crd.Spec.Versions[0]
+	name := crd.Spec.Names.Kind
+	version := crd.Spec.Versions[0]
 	schema := version.Schema.OpenAPIV3Schema
 	validations := func(s extv1.JSONSchemaProps) {
 		for _, message := range messages(s.XValidations) {
@@ -76,7 +77,8 @@ func fieldRows(path string, object extv1.JSONSchemaProps, conditionsPage string)
 	}
 	var rows [][]string
 	for _, name := range slices.Sorted(maps.Keys(object.Properties)) {
-		field, full := object.Properties[name], path+name
+		field := object.Properties[name]
+		full := path + name
 		if name == "conditions" {
 			rows = append(rows, []string{code(full), "list", "See [Conditions](" + conditionsPage + ")."})
 			continue
@@ -88,9 +90,11 @@ func fieldRows(path string, object extv1.JSONSchemaProps, conditionsPage string)
 		rows = append(rows, []string{code(full), typeOf(field), meaning})
 		switch {
 		case field.Items != nil:
-			field, full = *field.Items.Schema, full+"[]"
+			field = *field.Items.Schema
+			full = full + "[]"
 		case field.AdditionalProperties != nil && field.AdditionalProperties.Schema != nil:
-			field, full = *field.AdditionalProperties.Schema, full+".*"
+			field = *field.AdditionalProperties.Schema
+			full = full + ".*"
 		}
 		rows = append(rows, fieldRows(full+".", field, conditionsPage)...)
 	}
@@ -101,7 +105,8 @@ func fieldRows(path string, object extv1.JSONSchemaProps, conditionsPage string)
 func constraints(field extv1.JSONSchemaProps, required bool) string {
 	var all []string
 	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
-	element, rules := field, field.XValidations
+	element := field
+	rules := field.XValidations
 	if field.Items != nil {
 		element = *field.Items.Schema
 		rules = slices.Concat(rules, element.XValidations)

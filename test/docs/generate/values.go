@@ -34,7 +34,9 @@ func (s sections) addValues(path string) error {
 func valueRows(path string, mapping *yaml.Node) ([][]string, error) {
 	var rows [][]string
 	for pair := range slices.Chunk(mapping.Content, 2) {
-		name, comment, node := path+pair[0].Value, pair[0].HeadComment, pair[1]
+		name := path + pair[0].Value
+		comment := pair[0].HeadComment
+		node := pair[1]
 		if comment == "" {
 			if node.Kind != yaml.MappingNode || len(node.Content) == 0 {
 				return nil, fmt.Errorf("the value %s needs a comment", name)

@@ -149,7 +149,8 @@ func (r *run) fetchWhole(ctx context.Context, f *fetchedHour) error {
 	if err != nil {
 		return err
 	}
-	f.parts, f.corrections = append(f.parts, part), corrections
+	f.parts = append(f.parts, part)
+	f.corrections = corrections
 	return nil
 }
 
@@ -172,7 +173,8 @@ func (r *run) spool(ctx context.Context, b postgres.Batch, q opencost.Query) (_ 
 			return nil, corrected, err
 		}
 		item := sample(a)
-		s.hasUsage, s.requests = s.hasUsage || item.HasUsage(), s.requests.Or(item.Requests())
+		s.hasUsage = s.hasUsage || item.HasUsage()
+		s.requests = s.requests.Or(item.Requests())
 		item.Source = r.Settings.DataSource
 		m, corrections := collection.Measure(item, b.Hour)
 		corrected.Add(corrections)

@@ -80,7 +80,9 @@ func (r *run) fetchIdle(ctx context.Context, h time.Time) (idle.Costs, error) {
 	defer cancel()
 
 	query := r.query(h)
-	query.Aggregate, query.IncludeIdle = "namespace", true // The idle item is the same for any aggregation.
+	// The idle item is the same for any aggregation.
+	query.Aggregate = "namespace"
+	query.IncludeIdle = true
 	var costs idle.Costs
 	for a, err := range r.Source.Allocations(ctx, query) {
 		if err == nil && a.Idle != nil {

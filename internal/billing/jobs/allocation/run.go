@@ -157,7 +157,8 @@ func (r *run) transact(ctx context.Context, hours []*fetchedHour) error {
 // recordHour stores an hour and updates its ledger entry. A failed hour gets only the
 // entry. An error means that the transaction must be aborted.
 func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *runStats) error {
-	limits, h := r.Settings.Limits, f.batch.Hour
+	limits := r.Settings.Limits
+	h := f.batch.Hour
 
 	var stored postgres.StoreResult
 	err := f.err
@@ -213,7 +214,8 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	stats.rows += stored.Rows
 	stats.added += stored.Added
 	stats.removed += stored.Removed
-	if stats.late += late; late > 0 {
+	stats.late += late
+	if late > 0 {
 		r.Log.Info("OpenCost data changed for a final hour; keeping the final rows", "hour", h.Format(time.RFC3339), "rows", late)
 	}
 	stats.corrections.Add(f.corrections)

@@ -67,7 +67,9 @@ func OpenCostAuth(getenv func(string) string) opencost.Auth {
 // missing or invalid one and omits values that may contain a password.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := config.New(getenv)
-	job, database, owner := v.RequiredCostJob(), v.Database(""), v.Owner()
+	job := v.RequiredCostJob()
+	database := v.Database("")
+	owner := v.Owner()
 	s := Settings{
 		CostJob:         job,
 		PostgresDSN:     database.DSN,

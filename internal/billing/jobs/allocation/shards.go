@@ -24,7 +24,8 @@ const maxRounds = 5
 // A namespace can appear after the discovery, so discovery repeats until it finds no
 // new ones. The result is then as complete as a single unsharded query.
 func (r *run) fetchSharded(ctx context.Context, f *fetchedHour, size, concurrency int) error {
-	known, usage := map[string]bool{}, map[string]bool{}
+	known := map[string]bool{}
+	usage := map[string]bool{}
 	for range maxRounds {
 		discovered, err := r.discover(ctx, f.batch.Hour, usage)
 		if err != nil {
@@ -113,7 +114,8 @@ func (r *run) fetchShards(ctx context.Context, f *fetchedHour, groups [][]string
 	for n, namespaces := range groups {
 		all.Go(func() error {
 			query := r.query(f.batch.Hour)
-			query.Namespaces, query.OnFiltered = namespaces, unrequested.add
+			query.Namespaces = namespaces
+			query.OnFiltered = unrequested.add
 			part, corrections, err := r.spool(ctx, f.batch, query)
 			if err != nil {
 				return fmt.Errorf("shard %d of %d, namespaces %q to %q: %w", n+1, len(groups), namespaces[0], namespaces[len(namespaces)-1], err)

@@ -177,7 +177,9 @@ func addAlerts(alerts *v1alpha1.BudgetAlerts, b *v1alpha1.AccountBudget, sums bi
 }
 
 func accountBudget(b *v1alpha1.AccountBudget, s *report.AccountSummary, month bill.Period) metav1.Condition {
-	reason, currency, forecast := v1alpha1.ReasonWithinBudget, string(b.Currency), ""
+	reason := v1alpha1.ReasonWithinBudget
+	currency := string(b.Currency)
+	forecast := ""
 	if compareToBudget(s.MonthToDate, b, 100) > 0 {
 		reason = v1alpha1.ReasonActualExceeded
 	} else if compareToBudget(s.Forecast, b, 100) > 0 {

@@ -70,7 +70,8 @@ func (s *subscriptionState) continueRecord(record postgres.LatestSubscription) {
 		s.period = tick.ActivePeriod{DeactivatedAt: end}
 		return
 	}
-	s.uid, s.recordedRoot = record.UID, record.CompatibilityRoot
+	s.uid = record.UID
+	s.recordedRoot = record.CompatibilityRoot
 	s.period.ActivatedAt = record.ActivatedAt.UTC()
 	if record.DeactivatedAt != nil {
 		s.period.DeactivatedAt = record.DeactivatedAt.UTC()

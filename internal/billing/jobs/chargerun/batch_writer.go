@@ -101,7 +101,8 @@ func (w *batchWriter) close(ctx context.Context) {
 // copies directly into the table; the run's lock excludes other writers.
 func (w *batchWriter) write(ctx context.Context, b batch) error {
 	var written, deleted int64
-	w.totals.tally.hours, w.totals.unbilled.batch = map[time.Time]charge.Claims{}, map[postgres.UnbilledKey]*big.Rat{}
+	w.totals.tally.hours = map[time.Time]charge.Claims{}
+	w.totals.unbilled.batch = map[postgres.UnbilledKey]*big.Rat{}
 	err := pgx.BeginFunc(ctx, w.writeConn, func(tx pgx.Tx) error {
 		hasRows, err := postgres.HasCharges(ctx, tx, w.db.clusterID, b.hours)
 		if err != nil {
@@ -177,7 +178,8 @@ func (w *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.C
 
 		meteredOrder := streamOrder{subs: w.metered}
 		for _, s := range w.plan.subs {
-			index, customIndex := meteredOrder.indexOf(s), customOrder.indexOf(s)
+			index := meteredOrder.indexOf(s)
+			customIndex := customOrder.indexOf(s)
 			if !s.chargeable() {
 				continue
 			}
@@ -207,7 +209,8 @@ func (w *batchWriter) charges(ctx context.Context, b batch) iter.Seq2[postgres.C
 func (w *batchWriter) computeRows(
 	s *subscriptionState, b batch, usage func(time.Time) ([]charge.Usage, objects.CustomUsage, error),
 ) (rows []charge.Row, err error) {
-	w.rows, w.totals.unbilled.pending = w.rows[:0], w.totals.unbilled.pending[:0]
+	w.rows = w.rows[:0]
+	w.totals.unbilled.pending = w.totals.unbilled.pending[:0]
 	windows := b.windows(s)
 	windows.Each(func(window time.Time) bool {
 		measured, custom, readErr := usage(window)

@@ -26,7 +26,8 @@ var budgetReasons = map[bill.BudgetState]string{
 // "kubectl finops bill --forecast". On error they keep the published condition. It runs
 // no statement if there are no budgets.
 func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) error {
-	budgets, namespaces := map[string]bill.Budget{}, map[string]bool{}
+	budgets := map[string]bill.Budget{}
+	namespaces := map[string]bool{}
 	for _, s := range subs {
 		switch {
 		case s.budget == nil:

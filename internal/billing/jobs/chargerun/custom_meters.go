@@ -27,7 +27,8 @@ func (l loader) planCustomMeters(ctx context.Context, p *plan, snap snapshot) er
 		return err
 	}
 	runHour := p.pinned.Hour
-	p.pinned.Custom, p.measuredFrom = map[meter.Name]charge.MeterProgress{}, l.limits.Oldest(runHour)
+	p.pinned.Custom = map[meter.Name]charge.MeterProgress{}
+	p.measuredFrom = l.limits.Oldest(runHour)
 	for _, m := range recorded {
 		p.pinned.Custom[m.Meter] = charge.MeterProgress{FinalBefore: runHour, Declared: m.Declared}
 		if !m.Declared {

@@ -107,7 +107,8 @@ func describeUnselected(found []postgres.CustomUnbilled, reason charge.LeakReaso
 		if u.Namespace != "" {
 			part += fmt.Sprintf(" (such as in namespace %.63q)", u.Namespace)
 		}
-		parts, sum = append(parts, part), new(big.Rat)
+		parts = append(parts, part)
+		sum = new(big.Rat)
 	}
 	return abridge(parts)
 }

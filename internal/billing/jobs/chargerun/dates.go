@@ -51,7 +51,8 @@ func (s *subscriptionState) expectEnd(watermark time.Time) {
 
 // detached drops the pointers into the object, which a run must not retain.
 func detached(s gate.Subscription) gate.Subscription {
-	s.ChargedTo, s.Target = nil, nil
+	s.ChargedTo = nil
+	s.Target = nil
 	if s.ActivatedAt != nil {
 		s.ActivatedAt = new(*s.ActivatedAt)
 	}

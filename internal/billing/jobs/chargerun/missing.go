@@ -94,7 +94,8 @@ func (m missingFinder) markNew(ctx context.Context, records []postgres.MissingRe
 	for i := range records {
 		if r := &records[i]; r.MissingSince == nil {
 			r.MissingSince = &m.db.now
-			uids, notices = append(uids, r.UID), append(notices, detectedNotice(r, m.db.now.Add(m.grace)))
+			uids = append(uids, r.UID)
+			notices = append(notices, detectedNotice(r, m.db.now.Add(m.grace)))
 		}
 	}
 	if err := postgres.MarkMissing(ctx, m.db.pool, m.db.clusterID, m.db.now, uids); err != nil {

@@ -122,7 +122,8 @@ func (r termsResolver) mirrorOfferings(ctx context.Context, snap snapshot, c off
 // The recorded terms apply if the Offering was deleted, or was replaced after the
 // activation by one with different terms. Otherwise the current Offering applies.
 func (c offeringIndex) termsFor(s *subscriptionState, newest latestVersion) *offering {
-	current, recorded := c.current[s.offering], c.byUID[newest.offeringUID]
+	current := c.current[s.offering]
+	recorded := c.byUID[newest.offeringUID]
 	switch {
 	case current == nil && recorded == nil && newest.offeringUID == "":
 		recorded = c.byName[s.offering]

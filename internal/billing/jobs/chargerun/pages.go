@@ -33,7 +33,8 @@ func encodedSize(object any) int64 {
 	const typicalStatusBytes = 2 << 10
 	size := 0
 	if s, ok := object.(*v1alpha1.Subscription); ok {
-		size, object = s.ObjectMeta.Size()+typicalStatusBytes, &s.Spec
+		size = s.ObjectMeta.Size() + typicalStatusBytes
+		object = &s.Spec
 	}
 	encoded, err := json.Marshal(object)
 	if err != nil {

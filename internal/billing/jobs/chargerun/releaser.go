@@ -46,7 +46,8 @@ func (r releaser) releaseMissing(ctx context.Context, closedOut []*subscriptionS
 		if s.missing == nil {
 			continue
 		}
-		uids, notices = append(uids, s.uid), append(notices, settledNotice(s))
+		uids = append(uids, s.uid)
+		notices = append(notices, settledNotice(s))
 		if s.superseded() {
 			successors[s.uid] = s.missing.SuccessorUID
 		}

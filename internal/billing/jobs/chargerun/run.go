@@ -73,7 +73,8 @@ func newRun(s Settings, d Dependencies, sc scope) run {
 // execute determines the hour and runs the steps under the lock. On error, the result
 // describes the work done so far.
 func (r run) execute(ctx context.Context) (result, error) {
-	s, log := r.settings, r.deps.Log
+	s := r.settings
+	log := r.deps.Log
 	pinned, source, err := hour.Pin(s.Schedule, r.now)
 	if err != nil {
 		return result{}, err
@@ -101,7 +102,10 @@ func (r run) execute(ctx context.Context) (result, error) {
 
 // runSteps loads, writes, publishes and releases. The caller holds the lock.
 func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (result, error) {
-	s, kube, log, timeout := r.settings, r.deps.Client, r.deps.Log, r.settings.KubernetesOperationTimeout
+	s := r.settings
+	kube := r.deps.Client
+	log := r.deps.Log
+	timeout := r.settings.KubernetesOperationTimeout
 	events := execution.EventWriter{Client: kube, Clock: r.deps.Clock, Log: log, Component: FieldManager, Timeout: timeout}
 
 	// Record the hour before listing. The controller reads it, and never dates a

@@ -41,7 +41,8 @@ type Target struct {
 // Release touches no other Subscription, counts the unclaimed usage of no new hour and
 // writes no execution record. It returns an error if a CostJob that collects charges exists.
 func Release(ctx context.Context, s Settings, d Dependencies, target Target) (charge.Blocker, error) {
-	s.CostJob, s.Schedule = types.NamespacedName{}, hour.Schedule{}
+	s.CostJob = types.NamespacedName{}
+	s.Schedule = hour.Schedule{}
 	d.Log = d.Log.WithValues("only", target.Key)
 
 	res, err := newRun(s, d, scope{kind: scopeOne, target: target}).execute(ctx)
@@ -65,7 +66,9 @@ func Release(ctx context.Context, s Settings, d Dependencies, target Target) (ch
 // their release, and charges no others. It is the counterpart of [Release] for
 // installations without a charge collector, and does nothing if one exists.
 func SettleMissing(ctx context.Context, s Settings, d Dependencies) error {
-	s.CostJob, s.Schedule, d.OnAllCharged = types.NamespacedName{}, hour.Schedule{}, nil
+	s.CostJob = types.NamespacedName{}
+	s.Schedule = hour.Schedule{}
+	d.OnAllCharged = nil
 	if _, err := newRun(s, d, scope{kind: scopeMissing}).execute(ctx); !errors.Is(err, errCollectorExists) {
 		return err
 	}

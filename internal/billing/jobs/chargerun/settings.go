@@ -58,7 +58,8 @@ type Settings struct {
 // every missing or invalid variable. An invalid timeout falls back to its default.
 func FromEnvironment(getenv func(string) string) (Settings, error) {
 	v := config.New(getenv)
-	job, owner := v.CostJob(), v.Owner()
+	job := v.CostJob()
+	owner := v.Owner()
 	s := Settings{
 		Database:                   v.Database(application),
 		ClusterID:                  owner.ClusterID,

@@ -151,10 +151,12 @@ func (p publisher) desiredStatus(s *subscriptionState, haveSums bool) (collector
 	}
 	var buckets []charge.Bucket
 	var err error
-	reason, message := v1alpha1.ReasonFromDB, messageFromDB
+	reason := v1alpha1.ReasonFromDB
+	message := messageFromDB
 	switch {
 	case !haveSums:
-		reason, message = v1alpha1.ReasonFromCalculator, messageFromCalculator
+		reason = v1alpha1.ReasonFromCalculator
+		message = messageFromCalculator
 		buckets, err = s.calculator.FromTerms(p.pinned)
 	case s.sums == nil:
 		buckets, err = s.calculator.FromRecorded(p.pinned, nil)

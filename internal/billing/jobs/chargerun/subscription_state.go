@@ -171,7 +171,8 @@ func newVersion(s *v1alpha1.Subscription, spec []byte, charged *subscriptionStat
 		DeactivatedAt:     charged.period.DeactivatedAt,
 	}
 	if p := s.Spec.Parent; p != nil {
-		v.ParentNamespace, v.ParentName = p.SubscriptionRef.Namespace, p.SubscriptionRef.Name
+		v.ParentNamespace = p.SubscriptionRef.Namespace
+		v.ParentName = p.SubscriptionRef.Name
 	}
 	return v
 }

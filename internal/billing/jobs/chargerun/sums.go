@@ -89,7 +89,8 @@ func (s *subscriptionState) addSummary(row postgres.Summary) {
 	}
 	i := slices.IndexFunc(s.sums.totals, func(t charge.Total) bool { return t.Source == row.Source.Meter() })
 	if i < 0 {
-		i, s.sums.totals = len(s.sums.totals), append(s.sums.totals, charge.Total{Source: row.Source.Meter()})
+		i = len(s.sums.totals)
+		s.sums.totals = append(s.sums.totals, charge.Total{Source: row.Source.Meter()})
 	}
 	total := &s.sums.totals[i]
 	amounts := [...]*money.Micros{&total.Hour, &total.Day, &total.Month}

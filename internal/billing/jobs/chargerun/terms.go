@@ -97,7 +97,8 @@ func (r termsResolver) loadVersions(ctx context.Context, subs []*subscriptionSta
 	uids := make([]string, len(subs))
 	byUID := make(map[string]*subscriptionState, len(subs))
 	for i, s := range subs {
-		uids[i], byUID[s.uid] = s.uid, s
+		uids[i] = s.uid
+		byUID[s.uid] = s
 	}
 	recorded := make(map[string]latestVersion, len(subs))
 	err := postgres.NewestSubscriptions(ctx, r.db.pool, r.db.clusterID, uids, func(newest postgres.RecordedSubscription) {
@@ -124,7 +125,9 @@ func (s *subscriptionState) setTerms(o *offering) {
 		s.fail(fmt.Errorf("cannot use the terms of offering %q: %w", s.offering, o.err))
 	default:
 		calculator := charge.NewCalculator(o.terms, s.period, s.sources.nonEmpty())
-		s.calculator, s.offeringUID, s.offeringVersionID = &calculator, o.uid, o.versionID
+		s.calculator = &calculator
+		s.offeringUID = o.uid
+		s.offeringVersionID = o.versionID
 		s.billedSpec = &o.spec
 	}
 }
@@ -138,7 +141,8 @@ func (r termsResolver) ensureVersions(ctx context.Context, activated []*subscrip
 	for _, s := range activated {
 		newest := recorded[s.uid]
 		s.declares = s.declares || s.quantities != quantitiesDigest{}
-		if s.versionID = newest.versionID; !newest.upToDate || newest.edited {
+		s.versionID = newest.versionID
+		if !newest.upToDate || newest.edited {
 			outdated[s.uid] = s
 		}
 	}

@@ -63,7 +63,8 @@ func (w *batchWriter) dropEarlierMatches(ctx context.Context, found []postgres.U
 		s := w.metered[u.SubscriptionIndex]
 		first := end.Add(-min(earlierMatchPeriod, end.Sub(s.period.ActivatedAt))).Truncate(hour.Length)
 		if first.Before(u.Since) && !s.period.Ended() && !s.warnedUnmatched(unmatchedMessage(u)) {
-			indexes, firstHours = append(indexes, u.SubscriptionIndex), append(firstHours, first)
+			indexes = append(indexes, u.SubscriptionIndex)
+			firstHours = append(firstHours, first)
 		}
 	}
 	if len(indexes) == 0 {

@@ -27,7 +27,8 @@ type usageCount struct {
 
 func (u *usageCount) add(s *subscriptionState, source meter.Name, window time.Time) {
 	if u.hours == nil {
-		u.hours, u.subscriptions = map[meter.Name]int{}, map[*subscriptionState]bool{}
+		u.hours = map[meter.Name]int{}
+		u.subscriptions = map[*subscriptionState]bool{}
 		u.example = fmt.Sprintf("%s of %s in hour %s", source, s.key, window.Format(time.RFC3339))
 	}
 	u.hours[source]++
@@ -74,7 +75,8 @@ func (u *unbilledUsage) report(ctx context.Context, r eventReporter) {
 
 // countUnbilled notes what is not billed in one hour of a Subscription.
 func (w *batchWriter) countUnbilled(s *subscriptionState, b batch, window time.Time, usage, uncharged []charge.Usage) {
-	u, final := &w.totals.unbilled, b.closed && s.calculator.Final(w.plan.pinned, window)
+	u := &w.totals.unbilled
+	final := b.closed && s.calculator.Final(w.plan.pinned, window)
 	keep := func(reason charge.LeakReason, of charge.Usage) {
 		if final && of.Meter.Custom() {
 			key := postgres.UnbilledKey{Meter: of.Meter.Meter(), Hour: window.UTC(), Reason: reason}

@@ -63,7 +63,8 @@ func (w *batchWriter) recountUsage(ctx context.Context, tx pgx.Tx, b batch) erro
 	for _, s := range w.metered {
 		windows := b.windows(s)
 		if through, final := s.calculator.FinalThrough(w.plan.pinned, windows); final && s.chargeable() && windows.First.Before(end) {
-			late.From, late.To = earlier(late.From, windows.First), later(late.To, earlier(end, through.Add(hour.Length)))
+			late.From = earlier(late.From, windows.First)
+			late.To = later(late.To, earlier(end, through.Add(hour.Length)))
 		}
 	}
 	if !late.From.Before(late.To) {

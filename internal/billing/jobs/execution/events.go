@@ -83,8 +83,10 @@ func (w EventWriter) CreateIn(ctx context.Context, namespace string, about corev
 	}
 	if namespace != about.Namespace {
 		// The API server accepts another namespace only with the fields of events.k8s.io.
-		event.EventTime, event.Action = metav1.NewMicroTime(at.Time), e.Reason
-		event.ReportingController, event.ReportingInstance = w.Component, w.Component
+		event.EventTime = metav1.NewMicroTime(at.Time)
+		event.Action = e.Reason
+		event.ReportingController = w.Component
+		event.ReportingInstance = w.Component
 	}
 	if err := w.Client.Create(ctx, event); err != nil {
 		return fmt.Errorf("cannot create an event for %s %s/%s: %w", about.Kind, about.Namespace, about.Name, err)

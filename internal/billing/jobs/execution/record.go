@@ -119,7 +119,8 @@ func truncate(text string, limit int) string {
 	text = strings.TrimSuffix(text, ellipsis)
 	used := len(ellipsis)
 	for at, c := range text {
-		if used += jsonLen(string(c)); used > limit {
+		used += jsonLen(string(c))
+		if used > limit {
 			return text[:at] + ellipsis
 		}
 	}

@@ -52,13 +52,15 @@ type outcome struct {
 }
 
 func (o *outcome) fail(h time.Time, err error) {
-	if o.failed = append(o.failed, h); o.failure == nil {
+	o.failed = append(o.failed, h)
+	if o.failure == nil {
 		o.failure = err
 	}
 }
 
 func (o *outcome) add(before postgres.MeasuredHour, after *measuredHour) {
-	o.hours, o.rows = o.hours+1, o.rows+after.Rows
+	o.hours = o.hours + 1
+	o.rows = o.rows + after.Rows
 	for _, r := range after.Rechecked {
 		if r.Unbilled {
 			o.late = append(o.late, r.Hour)
@@ -73,7 +75,8 @@ func (o *outcome) add(before postgres.MeasuredHour, after *measuredHour) {
 	if after.Doubt != "" {
 		o.incomplete = append(o.incomplete, after.Hour)
 	}
-	o.final, o.total = append(o.final, after.Hour), o.total.Add(after.summary.Total)
+	o.final = append(o.final, after.Hour)
+	o.total = o.total.Add(after.summary.Total)
 	o.uncounted.Add(after.summary.Uncounted)
 	o.copies.Add(after.summary.Copies)
 }

@@ -44,7 +44,10 @@ func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error
 	switch {
 	case after.Doubt != "" && before.SameSource && after.Samples < before.Samples:
 		// Prometheus has lost samples that were already stored.
-		after.Rows, after.Samples, after.Digest, after.Rechecked = before.Rows, before.Samples, before.Digest, nil
+		after.Rows = before.Rows
+		after.Samples = before.Samples
+		after.Digest = before.Digest
+		after.Rechecked = nil
 	case !bytes.Equal(after.Digest, before.Digest):
 		after.Usage = rows.Reader()
 	}
@@ -98,7 +101,8 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 	after := &measuredHour{}
 	after.MeasuredHour = postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true}
 	after.SumPerUnit = m.meter.SumPerUnit()
-	if after.State, after.Doubt = m.Settings.Limits.MeterState(entry, healthy, m.Pinned, m.Started); m.held(h) {
+	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, healthy, m.Pinned, m.Started)
+	if m.held(h) {
 		after.State = collection.Open
 	}
 
@@ -107,7 +111,8 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 		if late, err = m.findLateSamples(ctx, h); err != nil {
 			return nil, err
 		}
-		after.FinalSamples, after.Rechecked = late.count, late.rechecked
+		after.FinalSamples = late.count
+		after.Rechecked = late.rechecked
 	}
 
 	var encoded []byte
@@ -118,6 +123,9 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 		_, err := out.Write(encoded)
 		return err
 	})
-	after.Rows, after.Samples, after.Digest, after.Uncounted = after.summary.Rows, after.summary.Samples, digest.Sum(nil), after.summary.Uncounted.Amount
+	after.Rows = after.summary.Rows
+	after.Samples = after.summary.Samples
+	after.Digest = digest.Sum(nil)
+	after.Uncounted = after.summary.Uncounted.Amount
 	return after, err
 }

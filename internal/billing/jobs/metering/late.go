@@ -46,7 +46,8 @@ func (m *meterRun) findLateSamples(ctx context.Context, h time.Time) (lateSample
 	late.count = countOf(h)
 
 	for older := first; older.Before(h); older = older.Add(hour.Length) {
-		known, r := m.at(older).FinalSamples, postgres.Recheck{Hour: older, Samples: countOf(older), Unbilled: true}
+		known := m.at(older).FinalSamples
+		r := postgres.Recheck{Hour: older, Samples: countOf(older), Unbilled: true}
 		counted := known != nil && r.Samples != nil
 		switch {
 		case !m.comparable(older) || counted && *r.Samples <= *known:

@@ -41,7 +41,8 @@ type meterRun struct {
 
 // plan gives up the hours beyond the backfill limit and selects the due ones.
 func (m *meterRun) plan(ctx context.Context) error {
-	oldest, end := m.Settings.Limits.Oldest(m.Pinned), m.last.Add(hour.Length)
+	oldest := m.Settings.Limits.Oldest(m.Pinned)
+	end := m.last.Add(hour.Length)
 	missed, err := m.ledger.GiveUp(ctx, m.Pool, m.first, slices.MinFunc([]time.Time{oldest, end}, time.Time.Compare), m.Started)
 	if err != nil {
 		return err

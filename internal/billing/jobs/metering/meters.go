@@ -31,7 +31,8 @@ func (r *run) meters(ctx context.Context) ([]*meterRun, error) {
 	if err != nil {
 		return nil, err
 	}
-	newest, created := map[string]postgres.ObjectVersion{}, map[string]time.Time{}
+	newest := map[string]postgres.ObjectVersion{}
+	created := map[string]time.Time{}
 	for _, v := range versions {
 		if first, known := created[v.Name]; !known || v.CreatedAt.Before(first) {
 			created[v.Name] = v.CreatedAt

@@ -54,7 +54,8 @@ func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
 	}
 	bucket, unusable := r.bucket()
 	return func(ctx context.Context, d delivery.Delivery) (func(context.Context) error, error) {
-		key, origin := keyOf(d), closes[d.Period]
+		key := keyOf(d)
+		origin := closes[d.Period]
 		put := func(ctx context.Context, timeout time.Duration, contentType string, content io.ReaderAt, size int64) error {
 			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()

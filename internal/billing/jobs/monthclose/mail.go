@@ -42,7 +42,8 @@ func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 		// A resend can reopen a former recipient's delivery after Route.
 		to, err := book.Recipients(d)
 		if len(to) == 0 && len(spec.FallbackTo) > 0 {
-			to, err = texts(spec.FallbackTo), nil
+			to = texts(spec.FallbackTo)
+			err = nil
 		}
 		if !slices.Contains(to, d.Destination) {
 			return nil, cmp.Or(err, errNotAddressed)

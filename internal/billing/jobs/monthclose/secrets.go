@@ -63,7 +63,8 @@ func SecretNames(keys []SecretKey) string {
 
 // secrets returns the values for a channel, by variable.
 func (r *run) secrets(channel delivery.Channel) (map[string]string, error) {
-	values, sources := map[string]string{}, ","+r.Settings.Getenv(SecretsVariable)+","
+	values := map[string]string{}
+	sources := "," + r.Settings.Getenv(SecretsVariable) + ","
 	for _, k := range SecretKeys(r.spec.Delivery) {
 		if k.channel != channel {
 			continue

@@ -40,7 +40,8 @@ func Validate(spec *v1alpha1.MonthClose) error {
 	}
 	// With such an issuer, no statement would ever have a PDF.
 	var sample statement.Statement
-	sample.Issuer, sample.IssuerDetails = q.Issuer, q.IssuerDetails
+	sample.Issuer = q.Issuer
+	sample.IssuerDetails = q.IssuerDetails
 	for _, text := range pdf.Check(&sample) {
 		check("issuer", errors.New(text.Problem()))
 	}

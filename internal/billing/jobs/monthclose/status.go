@@ -50,14 +50,16 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 	warnings, lines, err := r.warnings(ctx, p.lastClosed)
 	return cmp.Or(r.updateStatus(ctx, func(j *v1alpha1.CostJob, s *v1alpha1.MonthCloseStatus) {
 		j.Report(closed)
-		s.NextMonth, s.Blockers = v1alpha1.Month(p.next.String()), blockers
+		s.NextMonth = v1alpha1.Month(p.next.String())
+		s.Blockers = blockers
 		if !p.lastClosed.To.IsZero() {
 			s.LastClosed = v1alpha1.Month(p.lastClosed.String())
 		}
 		if err != nil {
 			return
 		}
-		if s.Warnings = warnings; len(warnings) == 0 {
+		s.Warnings = warnings
+		if len(warnings) == 0 {
 			meta.RemoveStatusCondition(&j.Status.Conditions, v1alpha1.TypeCloseWarnings)
 			return
 		}
@@ -132,7 +134,8 @@ func failedOf(open []delivery.Delivery) []delivery.Delivery {
 func (r *run) reportDeliveries(ctx context.Context, open []delivery.Delivery) error {
 	failed := failedOf(open)
 	return r.updateStatus(ctx, func(j *v1alpha1.CostJob, s *v1alpha1.MonthCloseStatus) {
-		s.FailedDeliveries, s.PendingDeliveries = int32(len(failed)), int32(len(open)-len(failed)) //nolint:gosec // They fit in memory.
+		s.FailedDeliveries = int32(len(failed))              //nolint:gosec // They fit in memory.
+		s.PendingDeliveries = int32(len(open) - len(failed)) //nolint:gosec // They fit in memory.
 		switch {
 		case len(failed) > 0:
 			j.Report(falseCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, describeFailures(failed)))
@@ -187,7 +190,8 @@ func (r *run) updateStatus(ctx context.Context, change func(*v1alpha1.CostJob, *
 		j.Generation = r.CostJob.Generation // The conditions are those of the spec that this run has read.
 		j.Status.MonthClose = cmp.Or(j.Status.MonthClose, &v1alpha1.MonthCloseStatus{})
 		change(&j, j.Status.MonthClose)
-		if j.Generation = before.Generation; equality.Semantic.DeepEqual(j.Status, before.Status) {
+		j.Generation = before.Generation
+		if equality.Semantic.DeepEqual(j.Status, before.Status) {
 			return nil
 		}
 		return r.Kube.Status().Patch(ctx, &j, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))

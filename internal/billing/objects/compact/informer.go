@@ -61,7 +61,8 @@ func (i *informer) AddIndexers(added toolscache.Indexers) error {
 	stored := toolscache.Indexers{}
 	for name, keys := range added {
 		if index.Sparse(name) {
-			name, keys = hashedPrefix+name, hashed(keys)
+			name = hashedPrefix + name
+			keys = hashed(keys)
 		}
 		stored[name] = keys
 	}

@@ -21,7 +21,8 @@ func Subscription(s *v1alpha1.Subscription) {
 	if len(s.Finalizers) == 1 && s.Finalizers[0] == finalizers[0] {
 		s.Finalizers = finalizers
 	}
-	s.Labels, s.Annotations = shareKeys(s.Labels), shareKeys(s.Annotations)
+	s.Labels = shareKeys(s.Labels)
+	s.Annotations = shareKeys(s.Annotations)
 	for i := range s.OwnerReferences {
 		share(&s.OwnerReferences[i].APIVersion, &s.OwnerReferences[i].Kind)
 	}
@@ -34,7 +35,8 @@ func Subscription(s *v1alpha1.Subscription) {
 
 func status(s *v1alpha1.SubscriptionStatus) {
 	share(&s.Ready)
-	s.Conditions, s.Costs = fit(s.Conditions), fit(s.Costs)
+	s.Conditions = fit(s.Conditions)
+	s.Costs = fit(s.Costs)
 	for i := range s.Conditions {
 		c := &s.Conditions[i]
 		share(&c.Type, &c.Reason, &c.Message)

@@ -65,7 +65,8 @@ func completeOffering(o *v1alpha1.Offering) {
 
 func complete(r *v1alpha1.ObjectReference, referrer string) {
 	if r.Namespace == "" && r.Name != "" {
-		r.Namespace, r.Inferred = referrer, true
+		r.Namespace = referrer
+		r.Inferred = true
 	}
 }
 

@@ -82,14 +82,16 @@ func Catalog(ctx context.Context, reader client.Reader) (catalog meter.Catalog, 
 	if err := reader.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, nil, fmt.Errorf("cannot list CustomMeters: %w", err)
 	}
-	catalog, deleting = meter.Catalog{}, map[meter.Name]bool{}
+	catalog = meter.Catalog{}
+	deleting = map[meter.Name]bool{}
 	for i := range list.Items {
 		m := &list.Items[i]
 		described := meter.Custom{Name: meter.Name(m.Name), Title: m.Spec.DisplayName, Unit: m.Spec.Unit, Kind: meter.Declared}
 		if p := m.Spec.Prometheus; p != nil {
 			described.Kind = meter.Kind(p.Type)
 		}
-		catalog[described.Name], deleting[described.Name] = described, m.DeletionTimestamp != nil
+		catalog[described.Name] = described
+		deleting[described.Name] = m.DeletionTimestamp != nil
 	}
 	return catalog, deleting, nil
 }

@@ -62,7 +62,8 @@ func (s *scan) run() error {
 	err := s.collect(base)
 	if err != nil && len(s.apis) > 0 { // The chart may insist on an API, such as that of a dependency.
 		if err = s.try(s.apis); err == nil {
-			s.report, base.apis = images.Report{}, s.required(nil, s.apis)
+			base.apis = s.required(nil, s.apis)
+			s.report = images.Report{}
 			err = s.collect(base)
 		}
 	}
@@ -97,7 +98,8 @@ func (s *scan) required(given, candidates []string) []string {
 	if len(candidates) == 1 {
 		return candidates
 	}
-	left, right := candidates[:len(candidates)/2], candidates[len(candidates)/2:]
+	left := candidates[:len(candidates)/2]
+	right := candidates[len(candidates)/2:]
 	left = s.required(slices.Concat(given, right), left)
 	return slices.Concat(left, s.required(slices.Concat(given, left), right))
 }
@@ -160,7 +162,8 @@ func (s *scan) collect(v variant) error {
 func (s *scan) addFiles(files map[string]string, crds []chart.CRD, v variant) error {
 	size := 0
 	for _, text := range files {
-		if size += len(text); size > maxOutputBytes {
+		size += len(text)
+		if size > maxOutputBytes {
 			return fmt.Errorf("the output exceeds the limit of %d MiB", maxOutputBytes>>20)
 		}
 	}
@@ -200,7 +203,8 @@ func (s *scan) survey(c *chart.Chart) {
 
 func capabilities(apis []string) *chartutil.Capabilities {
 	c := chartutil.DefaultCapabilities.Copy()
-	c.KubeVersion, c.APIVersions = kubeVersion, slices.Concat(c.APIVersions, apis)
+	c.KubeVersion = kubeVersion
+	c.APIVersions = slices.Concat(c.APIVersions, apis)
 	for kind := range scheme.Scheme.AllKnownTypes() { // A cluster also reports its kinds.
 		c.APIVersions = append(c.APIVersions, kind.GroupVersion().String()+"/"+kind.Kind)
 	}

@@ -30,7 +30,8 @@ func (s *scan) addFile(text string, context images.Use) error {
 		}
 		flags := context
 		if events, ok, _ := unstructured.NestedString(object, "metadata", "annotations", "helm.sh/hook"); ok {
-			if flags.Hook = true; isTest(events) {
+			flags.Hook = true
+			if isTest(events) {
 				continue
 			}
 		}
@@ -59,7 +60,9 @@ func (s *scan) addObject(object map[string]any, context images.Use) {
 		s.report.Error = fmt.Sprintf("the name of %s %.253s exceeds the limit of %d characters; shorten it with spec.releaseName or spec.values of the Release", u.GetKind(), u.GetName(), limit)
 	}
 	for _, field := range s.report.Scan(object, s.Declared) {
-		field.Hook, field.Optional, field.Fixed = context.Hook, context.Optional, field.Fixed || context.Fixed
+		field.Hook = context.Hook
+		field.Optional = context.Optional
+		field.Fixed = field.Fixed || context.Fixed
 		s.report.Add(field.Use)
 	}
 }

@@ -155,7 +155,8 @@ func (c *Checker) run(ctx context.Context, r *registry, p *probe, request Reques
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p.result, p.expires = result, c.clock.Now().Add(ttl)
+	p.result = result
+	p.expires = c.clock.Now().Add(ttl)
 	if result.Err == nil {
 		r.stalled = false
 	}

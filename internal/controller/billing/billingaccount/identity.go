@@ -51,7 +51,8 @@ func identify(a *v1alpha1.BillingAccount, records []postgres.ObjectVersion) iden
 	fix := fmt.Sprintf("annotate the account with %s=%s to continue that one, or with %s=%[2]s to confirm a new one",
 		v1alpha1.AnnotationRestoredFrom, earlier.UID, v1alpha1.AnnotationNotRestoredFrom)
 	if earlier.DeletedAt.IsZero() && !recorded(own) {
-		id.uid, id.doubt = "", "an earlier account of this name was never deleted, and its terms still apply; "+fix
+		id.uid = ""
+		id.doubt = "an earlier account of this name was never deleted, and its terms still apply; " + fix
 	} else if credit := sharedCredit(a, earlier); credit != "" {
 		id.warnings = append(id.warnings, warning.CreditGrantedAgain(credit, fix))
 	}

@@ -24,7 +24,8 @@ const startAllowance = 5 * time.Minute
 func deadlineSeconds(c *batchv1.CronJob) int64 {
 	v := config.New(func(name string) string { return variable(c, name) })
 	limits := v.Limits()
-	fetch, insert := v.OpenCostFetchTimeout().Seconds(), v.DatabaseInsertTimeout().Seconds()
+	fetch := v.OpenCostFetchTimeout().Seconds()
+	insert := v.DatabaseInsertTimeout().Seconds()
 
 	// Connect and lock; read the CostJob and the PriceBooks; finalize; write the status.
 	fixed := startAllowance.Seconds() + 2*v.DatabaseInitTimeout().Seconds() + 2*v.KubernetesTimeout().Seconds() +

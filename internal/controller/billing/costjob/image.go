@@ -41,6 +41,7 @@ func (s Settings) withImage(ctx context.Context, live client.Reader) (Settings, 
 	if i < 0 {
 		return s, &configError{reasonImageMissing, messageNoImage + `, or name the controller's container "manager"`}
 	}
-	s.Image, s.podPullSecrets = pod.Spec.Containers[i].Image, pod.Spec.ImagePullSecrets
+	s.Image = pod.Spec.Containers[i].Image
+	s.podPullSecrets = pod.Spec.ImagePullSecrets
 	return s, nil
 }

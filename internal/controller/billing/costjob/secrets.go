@@ -110,7 +110,8 @@ func (e *external) planSecrets(ctx context.Context, j *v1alpha1.CostJob, p *plan
 		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
 			return errors.Wrap(err, "cannot set the owner of the Secret")
 		}
-		key, current := client.ObjectKeyFromObject(wanted), &corev1.Secret{}
+		key := client.ObjectKeyFromObject(wanted)
+		current := &corev1.Secret{}
 		switch err := e.live.Get(ctx, key, current); {
 		case kerrors.IsNotFound(err):
 			p.secrets = append(p.secrets, wanted)
@@ -141,7 +142,8 @@ func needsUpdate(current, wanted *corev1.Secret, j *v1alpha1.CostJob) bool {
 }
 
 func (e *external) applySecret(ctx context.Context, s *corev1.Secret) error {
-	key, owner := client.ObjectKeyFromObject(s).String(), client.FieldOwner(reconciler.FieldManager)
+	key := client.ObjectKeyFromObject(s).String()
+	owner := client.FieldOwner(reconciler.FieldManager)
 	if s.ResourceVersion == "" {
 		return errors.Wrapf(e.client.Create(ctx, s, owner), "cannot create Secret %q", key)
 	}

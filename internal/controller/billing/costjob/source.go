@@ -34,7 +34,8 @@ const (
 // permanently, so doubts are reported on the CostJob, and a failed read keeps the
 // value of the current CronJob, which may be nil.
 func (e *external) dataSource(ctx context.Context, j *v1alpha1.CostJob, current *batchv1.CronJob) (string, error) {
-	set, installation := e.settings.Variables[dataSourceVariable], e.settings.OpenCost
+	set := e.settings.Variables[dataSourceVariable]
+	installation := e.settings.OpenCost
 	if !objects.QueriesOpenCost(j) || !installation.Exists() {
 		apimeta.RemoveStatusCondition(&j.Status.Conditions, typeDataSourceVerified)
 		return set, nil

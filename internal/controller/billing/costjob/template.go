@@ -114,7 +114,8 @@ func (s Settings) cronJob(j *v1alpha1.CostJob) (*batchv1.CronJob, error) {
 		return nil, err
 	}
 
-	c.Namespace, c.Name = j.Namespace, cronJobName(j)
+	c.Namespace = j.Namespace
+	c.Name = cronJobName(j)
 	for _, m := range []*metav1.ObjectMeta{&c.ObjectMeta, &c.Spec.JobTemplate.ObjectMeta, &c.Spec.JobTemplate.Spec.Template.ObjectMeta} {
 		// gather limits the name to 44 characters, so it fits in a label value.
 		m.Labels[v1alpha1.LabelCostJob] = j.Name

@@ -43,7 +43,8 @@ type meterSnapshot struct {
 
 func (w *Watcher) readMeters(ctx context.Context, db postgres.DB, now time.Time) (meterSnapshot, error) {
 	f := meterSnapshot{lagging: map[meter.Name]int64{}, totals: map[meter.Name]postgres.MeterTotals{}}
-	cluster, oldest := w.scope.ClusterID, w.limits.Oldest(hour.Of(now))
+	cluster := w.scope.ClusterID
+	oldest := w.limits.Oldest(hour.Of(now))
 	meters, err := postgres.RecordedMeters(ctx, db, cluster)
 	if err != nil {
 		return f, err

@@ -122,7 +122,8 @@ func (w *Watcher) refresh(ctx context.Context) error {
 	f, err := w.read(ctx)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.valid, w.latest = err == nil, f
+	w.valid = err == nil
+	w.latest = f
 	return err
 }
 

@@ -63,11 +63,13 @@ func (b *batch[T]) run(ctx context.Context, all []*entry[T], statement func(cont
 	err := statement(ctx, values)
 	if len(all) > 1 && postgres.IsDataError(err) {
 		for _, e := range all {
-			e.done, e.err = true, statement(ctx, []T{e.value})
+			e.err = statement(ctx, []T{e.value})
+			e.done = true
 		}
 		return
 	}
 	for _, e := range all {
-		e.done, e.err = true, err
+		e.done = true
+		e.err = err
 	}
 }

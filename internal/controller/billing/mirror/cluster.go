@@ -55,7 +55,8 @@ func (r ClusterRecorder) Start(ctx context.Context) error {
 func (r ClusterRecorder) record(ctx context.Context, db postgres.DB) error {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
-	clusterID, now := r.Mirror.clusterID, r.Mirror.clock.Now()
+	clusterID := r.Mirror.clusterID
+	now := r.Mirror.clock.Now()
 	if err := postgres.StoreControllerRules(ctx, db, clusterID, now, r.Rules); err != nil {
 		return err
 	}

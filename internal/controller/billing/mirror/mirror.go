@@ -319,10 +319,14 @@ func (m *Mirror) reload(ctx context.Context, pool *pgxpool.Pool) error {
 		return m.fail(ctx, err)
 	}
 
-	m.offerings, m.subscriptions, m.tombstones, m.objects = all.offerings, all.subscriptions, all.tombstones, map[string]string{}
+	m.offerings = all.offerings
+	m.subscriptions = all.subscriptions
+	m.tombstones = all.tombstones
+	m.objects = map[string]string{}
 	maps.Copy(m.restores, all.restores)
 	if m.invalidations == invalidations { // Otherwise a statement failed during the load, and the result may be stale.
-		m.loaded, m.failed = true, nil
+		m.loaded = true
+		m.failed = nil
 	}
 	return nil
 }
@@ -363,7 +367,8 @@ func (m *Mirror) fail(ctx context.Context, err error) error {
 	err = fmt.Errorf("cannot use the mirror: %w", err)
 	m.needsRequeue = true
 	if !errors.Is(ctx.Err(), context.Canceled) {
-		m.failed, m.failedAt = err, m.clock.Now()
+		m.failed = err
+		m.failedAt = m.clock.Now()
 	}
 	return err
 }

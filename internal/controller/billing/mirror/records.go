@@ -70,7 +70,8 @@ func (r records) put(uid string, next record) {
 	if next.Root == uid {
 		next.Root = uid // Frees the copy.
 	}
-	next.uid, r.byUID[uid] = uid, &next
+	next.uid = uid
+	r.byUID[uid] = &next
 	if next.Open() {
 		r.byName.add(&next)
 		r.providers.add(&next)

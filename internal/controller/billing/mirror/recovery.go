@@ -32,7 +32,8 @@ func (m *Mirror) Probe(ctx context.Context) {
 	_, err := m.ensureLoaded(ctx)
 	var callbacks []func()
 	if err == nil {
-		m.needsRequeue, callbacks = false, m.onRecovery
+		m.needsRequeue = false
+		callbacks = m.onRecovery
 	}
 	m.mu.Unlock()
 	for _, f := range callbacks {

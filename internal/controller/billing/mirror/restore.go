@@ -53,7 +53,8 @@ func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restor
 	}
 	m.mu.Lock()
 	_, err := m.ensureLoaded(ctx)
-	known, query := m.restores[c.UID], m.mayMatch(c)
+	known := m.restores[c.UID]
+	query := m.mayMatch(c)
 	m.mu.Unlock()
 	if err != nil || !query {
 		return known, err

@@ -17,7 +17,8 @@ import (
 // file. It returns "" if OpenCost can, or if the pod spec does not tell. The error is
 // that of reading the Deployment.
 func (i Installation) MountProblem(ctx context.Context, live client.Reader, configMap, key string) (string, error) {
-	name, d := client.ObjectKey{Namespace: i.Namespace, Name: i.Deployment}, &appsv1.Deployment{}
+	name := client.ObjectKey{Namespace: i.Namespace, Name: i.Deployment}
+	d := &appsv1.Deployment{}
 	if err := live.Get(ctx, name, d); err != nil {
 		return "", errors.Wrapf(err, "cannot read Deployment %q", name)
 	}

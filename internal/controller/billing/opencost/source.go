@@ -30,7 +30,8 @@ var ErrUnresolved = errors.New(collectorEnabled + " may be set by a Secret or an
 // Secret may override a ConfigMap that enables the collector, it returns both that
 // data source and [ErrUnresolved].
 func (i Installation) DataSource(ctx context.Context, live client.Reader) (collection.DataSource, error) {
-	key, d := client.ObjectKey{Namespace: i.Namespace, Name: i.Deployment}, &appsv1.Deployment{}
+	key := client.ObjectKey{Namespace: i.Namespace, Name: i.Deployment}
+	d := &appsv1.Deployment{}
 	if err := live.Get(ctx, key, d); err != nil {
 		return "", errors.Wrapf(err, "cannot read Deployment %q", key.String())
 	}

@@ -123,7 +123,9 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 
 	wait, err := e.applyPricingUpdate(ctx, b, e.next.pricing)
 	if kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) {
-		wait, err = retryInterval, nil // The ConfigMap was written concurrently.
+		// The ConfigMap was written concurrently.
+		wait = retryInterval
+		err = nil
 	}
 	if wait > 0 {
 		e.requeue.After(b, wait)

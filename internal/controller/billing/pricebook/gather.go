@@ -75,7 +75,8 @@ func electFrom(ctx context.Context, reader client.Reader, namespaces []string) (
 		b := &books.Items[i]
 		switch {
 		case ok && b.Namespace == elected.Namespace && b.Name == elected.Name:
-			o.winner, o.promote = b, !b.Status.Active
+			o.winner = b
+			o.promote = !b.Status.Active
 		case b.Status.Active || takesOver(b):
 			o.demote = append(o.demote, b)
 		}

@@ -36,7 +36,8 @@ func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscript
 		// A database outage must not block a deactivation. The hour in
 		// status.costs is then the only bound.
 		if p, err := e.mirror.ChargeProgress(ctx, string(s.UID)); err == nil {
-			in.Self.Bounds.RunHour, in.Self.Bounds.FinalBefore = p.RunHour, p.FinalBefore
+			in.Self.Bounds.RunHour = p.RunHour
+			in.Self.Bounds.FinalBefore = p.FinalBefore
 		}
 	default:
 		return d

@@ -97,7 +97,8 @@ func (s *coalescingReader) do(ctx context.Context, q readKey, into any, read fun
 	s.mu.Unlock()
 
 	err := read()
-	result.value, result.err = reflect.ValueOf(into).Elem(), err
+	result.value = reflect.ValueOf(into).Elem()
+	result.err = err
 
 	s.mu.Lock()
 	if s.running[q] == result {

@@ -171,7 +171,8 @@ func untilNextDate(c clock.PassiveClock, mg resource.Managed, poll time.Duration
 	if !ok || hasEnded(s) {
 		return poll
 	}
-	self, now := objects.GateSubscription(s), c.Now()
+	self := objects.GateSubscription(s)
+	now := c.Now()
 	next := self.EndsAt
 	if self.ActivatedAt == nil && !self.AwaitedStart.IsZero() {
 		next = self.StartsAt
@@ -185,7 +186,8 @@ func untilNextDate(c clock.PassiveClock, mg resource.Managed, poll time.Duration
 
 // datesChanged reports whether an update changes what a Subscription's dates mean for its relatives.
 func datesChanged(before, after *v1alpha1.Subscription) bool {
-	a, b := objects.GateSubscription(before), objects.GateSubscription(after)
+	a := objects.GateSubscription(before)
+	b := objects.GateSubscription(after)
 	return !a.StartsAt.Equal(b.StartsAt) || !a.EndsAt.Equal(b.EndsAt) || !a.AwaitedStart.Equal(b.AwaitedStart) ||
 		!b.StartsAt.IsZero() && a.LastReason != b.LastReason
 }

@@ -127,7 +127,8 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 	defer f.mu.Unlock()
 	if f.members != nil && !isOlder(f.version, since) {
 		if !maps.Equal(f.removedParents, removedParents) {
-			f.family, f.removedParents = family.New(root, f.members, removedParents), removedParents
+			f.family = family.New(root, f.members, removedParents)
+			f.removedParents = removedParents
 		}
 		return f.family, nil
 	}
@@ -147,8 +148,10 @@ func (c *familyListCache) get(ctx context.Context, root string, required []ref.K
 	if err != nil {
 		return family.Family{}, err
 	}
-	f.members, f.version = members, version
-	f.family, f.removedParents = family.New(root, members, removedParents), removedParents
+	f.members = members
+	f.version = version
+	f.family = family.New(root, members, removedParents)
+	f.removedParents = removedParents
 	return f.family, nil
 }
 

@@ -21,7 +21,8 @@ func (e *external) gather(ctx context.Context, s *v1alpha1.Subscription, from vi
 	// The relatives come first, so that the gates never see an older state of them.
 	members, err := e.readRelatives(ctx, s, from)
 	in := e.read(ctx, s, from)
-	in.Now, in.TimelineErr = e.clock.Now(), errors.Wrap(err, "cannot read the dates of the family")
+	in.Now = e.clock.Now()
+	in.TimelineErr = errors.Wrap(err, "cannot read the dates of the family")
 	if len(members) > 0 {
 		in.Timeline = timeline.Resolve(members, e.tombstones.parents(ctx), in.Now)[0]
 	}

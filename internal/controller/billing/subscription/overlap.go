@@ -53,7 +53,8 @@ func (x *sourceIndex) replace(before, after *v1alpha1.Subscription) {
 		x.families = map[string][]indexedSource{}
 	}
 	for i := range activeSources(before) {
-		root, entry := before.Status.CompatibilityRoot, indexedSource{before, &before.Spec.UsageSources[i]}
+		root := before.Status.CompatibilityRoot
+		entry := indexedSource{before, &before.Spec.UsageSources[i]}
 		if at, ok := slices.BinarySearchFunc(x.families[root], entry, compareSources); ok {
 			x.families[root] = slices.Delete(x.families[root], at, at+1)
 		}
@@ -62,7 +63,8 @@ func (x *sourceIndex) replace(before, after *v1alpha1.Subscription) {
 		}
 	}
 	for i := range activeSources(after) {
-		root, entry := after.Status.CompatibilityRoot, indexedSource{after, &after.Spec.UsageSources[i]}
+		root := after.Status.CompatibilityRoot
+		entry := indexedSource{after, &after.Spec.UsageSources[i]}
 		if at, ok := slices.BinarySearchFunc(x.families[root], entry, compareSources); !ok {
 			x.families[root] = slices.Insert(x.families[root], at, entry)
 		}

@@ -101,7 +101,8 @@ func (c *connector) restoreCandidate(ctx context.Context, s *v1alpha1.Subscripti
 	if err := c.live.Get(ctx, client.ObjectKey{Name: s.Namespace}, ns); err != nil {
 		return candidate, errors.Wrap(err, "cannot read the namespace to check whether the Subscription was restored")
 	}
-	candidate.NamespaceUID, candidate.NamespaceCreatedAt = string(ns.UID), ns.CreationTimestamp.Time
+	candidate.NamespaceUID = string(ns.UID)
+	candidate.NamespaceCreatedAt = ns.CreationTimestamp.Time
 	if c.businessTime != nil {
 		candidate.NamespaceCreatedAt = c.businessTime(ns.CreationTimestamp.Time)
 	}
@@ -165,7 +166,8 @@ func (e *external) restoring(s *v1alpha1.Subscription) bool {
 // statusPredatesObject reports whether the Subscription became active before the object
 // was created. It uses the Active condition, whose time --clock-offset does not shift.
 func (e *external) statusPredatesObject(s *v1alpha1.Subscription) bool {
-	since, created := objects.ActiveSince(s), s.CreationTimestamp.Time
+	since := objects.ActiveSince(s)
+	created := s.CreationTimestamp.Time
 	if since.IsZero() || s.Status.ActivatedAt == nil {
 		return false
 	}

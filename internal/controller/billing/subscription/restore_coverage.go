@@ -51,7 +51,8 @@ func (e *external) coveredUnderNewRoot(ctx context.Context, of family.Member, of
 	if root == "" || root == of.Root {
 		return false
 	}
-	known, removed := map[ref.Key]family.Member{}, e.tombstones.parents(ctx)
+	known := map[ref.Key]family.Member{}
+	removed := e.tombstones.parents(ctx)
 	if e.addProviders(ctx, e.cached, known, of, root, offering, removed) != nil {
 		return false
 	}

@@ -113,10 +113,12 @@ func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, 
 	}
 	if e.restored() {
 		// The status may hold a new root, if it was written while the database was unavailable.
-		v.UID, v.CompatibilityRoot = e.restore.OriginalUID, cmp.Or(stored.Root, v.CompatibilityRoot)
+		v.UID = e.restore.OriginalUID
+		v.CompatibilityRoot = cmp.Or(stored.Root, v.CompatibilityRoot)
 	}
 	if s.Spec.Parent != nil {
-		v.ParentNamespace, v.ParentName = s.Spec.Parent.SubscriptionRef.Namespace, s.Spec.Parent.SubscriptionRef.Name
+		v.ParentNamespace = s.Spec.Parent.SubscriptionRef.Namespace
+		v.ParentName = s.Spec.Parent.SubscriptionRef.Name
 		v.ParentUID = e.mirror.OriginalUID(e.parentUID(ctx, s, stored))
 	}
 	if at := s.Status.ActivatedAt; at != nil {
@@ -135,7 +137,8 @@ func (e *external) mirrorVersion(ctx context.Context, s *v1alpha1.Subscription, 
 	if err := e.cached.Get(ctx, client.ObjectKey{Name: s.Namespace}, ns); err != nil {
 		return v, errors.Wrap(err, "cannot read the labels of the namespace")
 	}
-	v.NamespaceLabels, v.ObjectUID = ns.Labels, string(s.UID)
+	v.NamespaceLabels = ns.Labels
+	v.ObjectUID = string(s.UID)
 	if createdIn(ns, s) {
 		v.NamespaceUID = string(ns.UID)
 	}

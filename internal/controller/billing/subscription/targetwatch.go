@@ -106,7 +106,8 @@ func (w *targetWatches) register(ctx context.Context, uid types.UID, reg registr
 	defer w.mu.Unlock()
 	if before, ok := w.registrations[uid]; ok {
 		if before.kind == reg.kind && before.target == reg.target {
-			reg.checked, reg.exists = before.checked, before.exists
+			reg.checked = before.checked
+			reg.exists = before.exists
 			w.registrations[uid] = reg
 			return
 		}
@@ -131,7 +132,8 @@ func (w *targetWatches) recordRead(uid types.UID, exists bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if reg, ok := w.registrations[uid]; ok {
-		reg.checked, reg.exists = true, exists
+		reg.checked = true
+		reg.exists = exists
 		w.registrations[uid] = reg
 	}
 }

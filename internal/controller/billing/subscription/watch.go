@@ -54,7 +54,8 @@ func (f fanout) familyHandler() handler.EventHandler {
 			if !ok || !same {
 				return
 			}
-			was, is := member(before), member(after)
+			was := member(before)
+			is := member(after)
 			switch {
 			case was.Active != is.Active || is.Active && was.Root != is.Root:
 				f.familyLists.recordChange(after, !is.Active)
@@ -92,7 +93,8 @@ func (f fanout) familyHandler() handler.EventHandler {
 // removed: its children, and the members whose current or recorded terms may require
 // its Offering.
 func (f fanout) affected(ctx context.Context, s *v1alpha1.Subscription) []family.Member {
-	m, children := member(s), f.children(ctx, s)
+	m := member(s)
+	children := f.children(ctx, s)
 	if m.Root == "" {
 		return children // It has not joined a family yet.
 	}

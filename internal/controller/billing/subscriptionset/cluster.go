@@ -39,11 +39,14 @@ type cluster struct {
 // readCluster lists all objects that decide needs. A Subscription can meter any namespace,
 // so all of them are read.
 func readCluster(ctx context.Context, from client.Reader, cached bool) (*cluster, error) {
-	sets, offerings, namespaces := &v1alpha1.SubscriptionSetList{}, &v1alpha1.OfferingList{}, &metav1.PartialObjectMetadataList{}
+	sets := &v1alpha1.SubscriptionSetList{}
+	offerings := &v1alpha1.OfferingList{}
+	namespaces := &metav1.PartialObjectMetadataList{}
 	namespaces.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("NamespaceList"))
 	var subscriptions []v1alpha1.Subscription
 	for next, more := "", true; more; {
-		page, opts := &v1alpha1.SubscriptionList{}, []client.ListOption{client.Limit(pageSize), client.Continue(next)}
+		page := &v1alpha1.SubscriptionList{}
+		opts := []client.ListOption{client.Limit(pageSize), client.Continue(next)}
 		if cached {
 			opts = []client.ListOption{client.UnsafeDisableDeepCopy}
 		}
@@ -51,10 +54,12 @@ func readCluster(ctx context.Context, from client.Reader, cached bool) (*cluster
 			return nil, errors.Wrap(err, "cannot list the Subscriptions")
 		}
 		for i := range page.Items { // These are most of the memory. The items are shallow copies.
-			page.Items[i].ManagedFields, page.Items[i].Status.Costs = nil, nil
+			page.Items[i].ManagedFields = nil
+			page.Items[i].Status.Costs = nil
 		}
 		subscriptions = append(subscriptions, page.Items...)
-		next, more = page.Continue, !cached && page.Continue != ""
+		next = page.Continue
+		more = !cached && page.Continue != ""
 	}
 	// These come last, so that they are no older than a long list of Subscriptions.
 	for _, list := range []client.ObjectList{offerings, namespaces, sets} {

@@ -118,7 +118,8 @@ func (p *planner) sortMembers(namespace string) (current, outdated *v1alpha1.Sub
 	}
 	slices.SortStableFunc(members, func(a, b *v1alpha1.Subscription) int { return inactive(a) - inactive(b) })
 	for _, s := range members {
-		follows, billed := objects.FollowsTemplate(p.set, s), objects.Billed(s)
+		follows := objects.FollowsTemplate(p.set, s)
+		billed := objects.Billed(s)
 		switch {
 		case s.Status.DeactivatedAt != nil:
 			p.retire(s)
@@ -232,7 +233,8 @@ func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
 
 // handOver sets the end in after, a copy of old, and describes the next step.
 func (p *planner) handOver(old, after, successor *v1alpha1.Subscription) string {
-	repaired, at := conform(p.set, successor), successor.Spec.StartsAt
+	repaired := conform(p.set, successor)
+	at := successor.Spec.StartsAt
 	next := fmt.Sprintf("its successor %s waits: %s", successor.Name, readyMessage(successor))
 	// The status of a new or edited successor does not tell whether it will start.
 	undecided := p.unreconciled(successor) || statusIsStale(successor) || !equality.Semantic.DeepEqual(successor.Spec, repaired.Spec)

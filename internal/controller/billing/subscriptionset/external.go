@@ -148,7 +148,8 @@ func (e *external) perform(ctx context.Context) error {
 
 // report sets the status. The managed reconciler writes it.
 func report(set *v1alpha1.SubscriptionSet, p plan) {
-	set.Status.Selected, set.Status.Active = p.selected, p.active
+	set.Status.Selected = p.selected
+	set.Status.Active = p.active
 	set.Status.Skipped = firstNotes(p.skipped, v1alpha1.ReasonPartlyMetered)
 	set.Status.Exceptions = firstNotes(p.exceptions, v1alpha1.ReasonNotActive, v1alpha1.ReasonMeteredTwice)
 	covered := metav1.Condition{
@@ -163,7 +164,8 @@ func report(set *v1alpha1.SubscriptionSet, p plan) {
 	case len(p.skipped) > 0:
 		covered.Reason = v1alpha1.ReasonNamespacesSkipped
 	default:
-		covered.Status, covered.Reason = metav1.ConditionTrue, v1alpha1.ReasonNamespacesCovered
+		covered.Status = metav1.ConditionTrue
+		covered.Reason = v1alpha1.ReasonNamespacesCovered
 	}
 	set.Report(p.ready, covered)
 }

@@ -77,7 +77,8 @@ func poll(mg resource.Managed, common time.Duration) time.Duration {
 
 // matters drops the updates that cannot change a plan, such as those of costs.
 func matters(e event.UpdateEvent) bool {
-	before, after := e.ObjectOld, e.ObjectNew
+	before := e.ObjectOld
+	after := e.ObjectNew
 	if before.GetUID() != after.GetUID() || before.GetGeneration() != after.GetGeneration() || !before.GetDeletionTimestamp().Equal(after.GetDeletionTimestamp()) ||
 		!maps.Equal(before.GetLabels(), after.GetLabels()) || !maps.Equal(before.GetAnnotations(), after.GetAnnotations()) {
 		return true

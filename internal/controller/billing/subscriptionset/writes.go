@@ -25,13 +25,17 @@ func ownSources(namespace string) []v1alpha1.UsageSource {
 
 // conform returns a copy of s with the mutable fields that the set determines.
 func conform(set *v1alpha1.SubscriptionSet, s *v1alpha1.Subscription) *v1alpha1.Subscription {
-	s, t := s.DeepCopy(), set.Spec.Template.DeepCopy()
+	s = s.DeepCopy()
+	t := set.Spec.Template.DeepCopy()
 	if t.Metadata != nil {
 		meta.AddLabels(s, t.Metadata.Labels)
 		meta.AddAnnotations(s, t.Metadata.Annotations)
 	}
 	meta.AddLabels(s, map[string]string{v1alpha1.LabelSubscriptionSet: set.Name})
-	s.Spec.UsageSources, s.Spec.Quantities, s.Spec.Lifecycle, s.Spec.EndsAt = ownSources(s.Namespace), t.Spec.Quantities, nil, nil
+	s.Spec.UsageSources = ownSources(s.Namespace)
+	s.Spec.Quantities = t.Spec.Quantities
+	s.Spec.Lifecycle = nil
+	s.Spec.EndsAt = nil
 	if t.Spec.Budget != nil {
 		s.Spec.Budget = t.Spec.Budget
 	}

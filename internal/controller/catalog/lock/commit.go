@@ -148,7 +148,9 @@ func (r *Reconciler) rollBack(ctx context.Context, cv, previous *v1alpha1.Compon
 // updateStatus applies change to cv and writes the status if it differs. Other
 // controllers write the same object, so it retries conflicts that left the spec unchanged.
 func (r *Reconciler) updateStatus(ctx context.Context, cv *v1alpha1.ComponentVersion, change func()) error {
-	key, uid, generation := client.ObjectKeyFromObject(cv), cv.UID, cv.Generation
+	key := client.ObjectKeyFromObject(cv)
+	uid := cv.UID
+	generation := cv.Generation
 	var err error
 	return kube.RetryOnConflict(func() error {
 		if err != nil {

@@ -109,7 +109,8 @@ func (r *Reconciler) componentChanged(_ context.Context, before, after *v1alpha1
 }
 
 func (r *Reconciler) grantChanged(_ context.Context, before, after *v1alpha1.ReferenceGrant, _ changes.Queue) {
-	was, is := r.grantees(before), r.grantees(after)
+	was := r.grantees(before)
+	is := r.grantees(after)
 	for namespace := range is.Difference(was) {
 		r.catalogChanged(namespace, snapshot.AfterSettling)
 	}

@@ -32,26 +32,32 @@ func (r *Reconciler) dropUsedPromotion(ctx context.Context, p *pass) error {
 
 // progress updates the waves in the status and the RolloutComplete condition.
 func (r *Reconciler) progress(ctx context.Context, p *pass) error {
-	profile, status := p.profile, &p.profile.Status
+	profile := p.profile
+	status := &p.profile.Status
 	if !p.resolved() {
-		status.Waves, status.Promotion = nil, ""
+		status.Waves = nil
+		status.Promotion = ""
 		profile.Report(v1alpha1.False(v1alpha1.TypeRolloutComplete, v1alpha1.ReasonWaitingForWave, "the ComponentVersion of the Release is not resolved"))
 		return nil
 	}
 	if id := rollout.ID(p.root); status.Rollout != id {
-		status.Rollout, status.LockDigest, status.Waves = id, p.root.Status.LockDigest, nil
+		status.Rollout = id
+		status.LockDigest = p.root.Status.LockDigest
+		status.Waves = nil
 	}
 	waves, err := r.loadWaves(ctx, p)
 	if err != nil {
 		return err
 	}
-	health, now := ptr.Deref(profile.Spec.HealthGate, v1alpha1.HealthGate{}), r.clock.Now()
+	health := ptr.Deref(profile.Spec.HealthGate, v1alpha1.HealthGate{})
+	now := r.clock.Now()
 	progress := wave.Evaluate(wave.Rollout{
 		Waves: waves, Mode: wave.Mode(health.Mode), Soak: ptr.Deref(health.Soak, metav1.Duration{}).Duration,
 		LockDigest: status.LockDigest, Promotion: profile.Annotations[v1alpha1.AnnotationPromoteWave],
 	}, now)
 
-	status.Waves, status.Promotion = nil, progress.Promotion
+	status.Waves = nil
+	status.Promotion = progress.Promotion
 	for i, w := range progress.Waves {
 		if profile.Spec.Paused && w.State == wave.Rolling && w.Updated == 0 {
 			w.State = wave.Pending
@@ -91,7 +97,8 @@ func (r *Reconciler) loadWaves(ctx context.Context, p *pass) ([]wave.Wave, error
 		}
 		member := wave.Target{Name: objects.Ref(target).String(), Report: report}
 		if entry, current := rollout.Published(target, objects.Ref(p.release), p.root); current {
-			member.UpdatedAt, member.IndexDigest = entry.Since.Time, target.Status.Index.Digest
+			member.UpdatedAt = entry.Since.Time
+			member.IndexDigest = target.Status.Index.Digest
 		}
 		own := rollout.WaveOf(p.profile, target)
 		if position(own) < 0 {

@@ -105,7 +105,8 @@ func setComponentStatus(c *v1alpha1.Component, tags []string) {
 			releases = append(releases, v)
 		}
 	}
-	c.Status.Versions, c.Status.LatestVersion = int32(len(tags)), "" //nolint:gosec // A number of objects.
+	c.Status.Versions = int32(len(tags)) //nolint:gosec // A number of objects.
+	c.Status.LatestVersion = ""
 	if len(releases) > 0 {
 		c.Status.LatestVersion = slices.MinFunc(releases, version.BestFirst).String()
 	}

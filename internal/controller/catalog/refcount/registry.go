@@ -27,7 +27,8 @@ func (r *Reconciler) reconcileRegistry(ctx context.Context, req reconcile.Reques
 	if err := r.client.Get(ctx, req.NamespacedName, registry); err != nil {
 		return 0, err
 	}
-	ref, deleting := objects.Ref(registry), registry.DeletionTimestamp != nil
+	ref := objects.Ref(registry)
+	deleting := registry.DeletionTimestamp != nil
 	used, err := registryInUse(ctx, r.client, ref, client.MatchingFields{objects.IndexRegistry: ref.String()})
 	var requeue time.Duration
 	if err == nil && deleting && !used && controllerutil.ContainsFinalizer(registry, v1alpha1.FinalizerRegistryRef) {
@@ -76,7 +77,8 @@ func registryOf(obj runtime.Object) catalog.Ref {
 
 // enqueueRegistry enqueues the Registries that an object has begun or ceased to name.
 func enqueueRegistry(_ context.Context, before, after client.Object, q changes.Queue) {
-	was, is := registryOf(before), registryOf(after)
+	was := registryOf(before)
+	is := registryOf(after)
 	for _, ref := range []catalog.Ref{was, is} {
 		if was != is && ref != (catalog.Ref{}) {
 			q.Add(changes.Request(ref))

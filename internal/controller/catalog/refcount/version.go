@@ -68,7 +68,9 @@ func (r *Reconciler) reconcileVersion(ctx context.Context, req reconcile.Request
 		if consumers, err = r.countLive(ctx, cv); err != nil {
 			return 0, err
 		}
-		state.Consumers, state.Uncached, requeue = len(consumers), true, recountInterval
+		state.Consumers = len(consumers)
+		state.Uncached = true
+		requeue = recountInterval
 		action, _ = refcount.Decide(state, r.opts.Clock.Now(), r.opts.GCGrace)
 	}
 	if action == refcount.Delete {
@@ -86,7 +88,8 @@ func (r *Reconciler) reconcileVersion(ctx context.Context, req reconcile.Request
 
 func (r *Reconciler) report(ctx context.Context, cv *v1alpha1.ComponentVersion, summary refcount.Summary) error {
 	before := cv.Status.DeepCopy()
-	cv.Status.ConsumerCount, cv.Status.Consumers = int32(summary.Count), nil //nolint:gosec // A number of objects.
+	cv.Status.ConsumerCount = int32(summary.Count) //nolint:gosec // A number of objects.
+	cv.Status.Consumers = nil
 	for _, c := range summary.Listed {
 		cv.Status.Consumers = append(cv.Status.Consumers, v1alpha1.Consumer{Kind: string(c.Kind), Namespace: c.Ref.Namespace, Name: c.Ref.Name})
 	}

@@ -55,7 +55,9 @@ func resourceOf(r entry.Resource) v1alpha1.ResourceAccess {
 
 // descriptorFields returns spec without the fields that specOf does not set.
 func descriptorFields(spec v1alpha1.ComponentVersionSpec) v1alpha1.ComponentVersionSpec {
-	spec.RegistryRef, spec.Lock, spec.UpdatePolicy = nil, nil, ""
+	spec.RegistryRef = nil
+	spec.Lock = nil
+	spec.UpdatePolicy = ""
 	spec.Dependencies = slices.Clone(spec.Dependencies)
 	for i := range spec.Dependencies {
 		spec.Dependencies[i].ComponentVersionRef = nil
@@ -68,7 +70,9 @@ func descriptorFields(spec v1alpha1.ComponentVersionSpec) v1alpha1.ComponentVers
 func (p *pass) merge(cv *v1alpha1.ComponentVersion, e *entry.Entry) error {
 	old := cv.Spec
 	cv.Spec = specOf(e)
-	cv.Spec.RegistryRef, cv.Spec.Lock, cv.Spec.UpdatePolicy = &v1alpha1.ObjectReference{Name: p.registry.Name}, old.Lock, old.UpdatePolicy
+	cv.Spec.RegistryRef = &v1alpha1.ObjectReference{Name: p.registry.Name}
+	cv.Spec.Lock = old.Lock
+	cv.Spec.UpdatePolicy = old.UpdatePolicy
 	for i, d := range cv.Spec.Dependencies {
 		for _, before := range old.Dependencies {
 			if before.Name == d.Name && before.ComponentRef == d.ComponentRef {

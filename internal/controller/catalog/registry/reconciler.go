@@ -77,7 +77,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 // deleted, so that a scan of a stalled registry does not delay a correction.
 func (r *Reconciler) untilChanged(ctx context.Context, registry *v1alpha1.Registry) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	key, uid, generation := client.ObjectKeyFromObject(registry), registry.UID, registry.Generation
+	key := client.ObjectKeyFromObject(registry)
+	uid := registry.UID
+	generation := registry.Generation
 	go wait.UntilWithContext(ctx, func(ctx context.Context) {
 		var current v1alpha1.Registry
 		if err := r.client.Get(ctx, key, &current); kerrors.IsNotFound(err) || err == nil && (current.UID != uid || current.Generation != generation) {
@@ -110,8 +112,11 @@ func (p *pass) now() time.Time { return p.options.Clock.Now() }
 func (p *pass) run(ctx context.Context) time.Time {
 	s := p.state
 	if scanNow := p.registry.Annotations[v1alpha1.AnnotationScanNow]; s.generation != p.registry.Generation || s.scanNow != scanNow {
-		s.generation, s.scanNow = p.registry.Generation, scanNow
-		s.nextScan, s.throttledUntil, s.scanRetry = time.Time{}, time.Time{}, backoff{}
+		s.generation = p.registry.Generation
+		s.scanNow = scanNow
+		s.nextScan = time.Time{}
+		s.throttledUntil = time.Time{}
+		s.scanRetry = backoff{}
 	}
 	if !p.now().Before(s.nextScan) && !p.now().Before(s.throttledUntil) {
 		delay := p.scanOrCheck(ctx)
@@ -132,7 +137,8 @@ func (p *pass) scanOrCheck(ctx context.Context) time.Duration {
 	var result outcome
 	switch {
 	case p.registry.Spec.ScanInterval != nil:
-		interval, result = p.registry.Spec.ScanInterval.Duration, p.scan(ctx)
+		interval = p.registry.Spec.ScanInterval.Duration
+		result = p.scan(ctx)
 	case p.state.scanNow != "" && p.state.scanNow != p.registry.Status.LastHandledScanNow:
 		result = p.scan(ctx)
 	default:
@@ -207,7 +213,8 @@ func (p *pass) discover(ctx context.Context, read func(*oci.Client, *writer) (di
 	end := func() {}
 	defer func() { end() }()
 	begin := sync.OnceFunc(func() { end = p.options.Scans.Begin(p.registry.Namespace) })
-	if p.scanOptions.OnChange = begin; p.responsive() {
+	p.scanOptions.OnChange = begin
+	if p.responsive() {
 		begin()
 	}
 	w := p.newWriter()

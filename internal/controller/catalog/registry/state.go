@@ -48,7 +48,8 @@ func (s *state) duplicate(id entry.ID) (discovery.Record, bool) {
 func (s *state) setDuplicate(record discovery.Record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.duplicates[record.ID] = record; record.Misses > 0 {
+	s.duplicates[record.ID] = record
+	if record.Misses > 0 {
 		delete(s.duplicates, record.ID)
 	}
 }

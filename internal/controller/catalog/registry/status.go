@@ -53,7 +53,8 @@ func (p *pass) reportScan(result *outcome) {
 		p.registry.Report(v1alpha1.False(v1alpha1.TypeScanComplete, string(cause.Reason), describe(cause.ID, cause.Message)))
 		return
 	}
-	status.LastCompleteScanTime, status.LastHandledScanNow = status.LastScanTime, p.state.scanNow
+	status.LastCompleteScanTime = status.LastScanTime
+	status.LastHandledScanNow = p.state.scanNow
 	status.ScanGeneration++
 	status.Found = 0
 	for _, record := range result.Records {
@@ -81,7 +82,8 @@ func (p *pass) replaceProblems(found []discovery.Problem, outdated func(v1alpha1
 	for _, old := range p.state.problems {
 		since[problemKey{idOf(old), old.Reason}] = old.Since
 	}
-	problems, repeated := make([]v1alpha1.RegistryProblem, 0, len(found)), map[problemKey]bool{}
+	problems := make([]v1alpha1.RegistryProblem, 0, len(found))
+	repeated := map[problemKey]bool{}
 	for _, f := range found {
 		key := problemKey{f.ID, string(f.Reason)}
 		repeated[key] = true
@@ -130,7 +132,8 @@ func severity(p v1alpha1.RegistryProblem) int {
 func (p *pass) summarize() {
 	status := &p.registry.Status
 	before := status.Problems
-	status.Problems, status.ProblemCount = listed(p.state.problems), int32(len(p.state.problems)) //nolint:gosec // The scan's limits bound the count.
+	status.Problems = listed(p.state.problems)
+	status.ProblemCount = int32(len(p.state.problems)) //nolint:gosec // The scan's limits bound the count.
 	p.announce(before)
 	p.recordMetrics()
 

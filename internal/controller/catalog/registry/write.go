@@ -104,18 +104,21 @@ func levels(entries []*entry.Entry) (groups [][]*entry.Entry) {
 		if level == len(groups) {
 			groups = append(groups, nil)
 		}
-		groups[level], above[e.ID] = append(groups[level], e), level+1
+		groups[level] = append(groups[level], e)
+		above[e.ID] = level + 1
 	}
 	return groups
 }
 
 func (w *writer) writeComponent(ctx context.Context, e *entry.Entry) error {
-	key, spec := w.key(entry.ComponentObjectName(e.Component)), w.componentSpec(e)
+	key := w.key(entry.ComponentObjectName(e.Component))
+	spec := w.componentSpec(e)
 	return w.retry(func(reader client.Reader) error {
 		component := &v1alpha1.Component{}
 		switch err := reader.Get(ctx, key, component); {
 		case kerrors.IsNotFound(err):
-			component.ObjectMeta, component.Spec = newMeta(key, v1alpha1.FinalizerComponentRef), spec
+			component.ObjectMeta = newMeta(key, v1alpha1.FinalizerComponentRef)
+			component.Spec = spec
 			return w.track(ctx, component, w.client.Create(ctx, component))
 		case err != nil:
 			return err

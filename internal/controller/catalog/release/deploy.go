@@ -126,7 +126,8 @@ func (d *deployment) hideOthers(observed []gate.Node) {
 		switch {
 		case !d.foreign(n):
 		case d.samePlacement(n):
-			observed[i].Rendered, observed[i].Failure = true, ""
+			observed[i].Rendered = true
+			observed[i].Failure = ""
 		case observed[i].Failure != "" || d.states[n.ID].Withheld():
 			observed[i].Failure = "the Release that provides it cannot be rendered"
 		}
@@ -152,7 +153,9 @@ func (d *deployment) report(observed []gate.Node, o *outcome) bool {
 	var root gate.Node
 	for i, n := range d.nodes {
 		if d.unaffected(n) {
-			observed[i].Findings, observed[i].Failure, observed[i].Rendered = nil, "", true
+			observed[i].Findings = nil
+			observed[i].Failure = ""
+			observed[i].Rendered = true
 		} else if !d.samePlacement(n) || !d.foreign(n) && d.published[n.ID].ArtifactDigest != d.states[n.ID].Digest() {
 			published = false
 		}
@@ -165,11 +168,13 @@ func (d *deployment) report(observed []gate.Node, o *outcome) bool {
 	}
 	if state := d.states[d.rootID]; state.Task != nil {
 		o.status.RenderTaskRef = &v1alpha1.ObjectReference{Namespace: state.Task.Namespace, Name: state.Task.Name}
-		if o.status.ArtifactDigest = state.Digest(); state.Withheld() {
+		o.status.ArtifactDigest = state.Digest()
+		if state.Withheld() {
 			o.status.ArtifactDigest = ptr.Deref(d.published[d.rootID], v1alpha1.PublishedNode{}).ArtifactDigest
 		}
 	} else if previous := d.previous(o.status.Target); previous != nil && published && state.Unknown != nil {
-		o.status.RenderTaskRef, o.status.ArtifactDigest = previous.RenderTaskRef, previous.ArtifactDigest
+		o.status.RenderTaskRef = previous.RenderTaskRef
+		o.status.ArtifactDigest = previous.ArtifactDigest
 	}
 
 	switch o.verdict, _ = gate.Evaluate(d.rootID, observed); {
@@ -182,13 +187,17 @@ func (d *deployment) report(observed []gate.Node, o *outcome) bool {
 		o.progressing = true
 		o.stop(v1alpha1.PhaseRendering, o.rendering, root.Component+" "+root.Version+" is not rendered yet")
 	case !published:
-		o.rendering, o.progressing = v1alpha1.ReasonAllRendered, true
+		o.rendering = v1alpha1.ReasonAllRendered
+		o.progressing = true
 		if c := meta.FindStatusCondition(d.target.Status.Conditions, v1alpha1.TypeIndexPublished); c != nil && c.Reason == v1alpha1.ReasonPushFailed {
-			o.publishing, o.progressing = c.Reason, false
+			o.publishing = c.Reason
+			o.progressing = false
 		}
 		o.stop(v1alpha1.PhaseRendered, o.publishing, "the Release is not in the published index yet"+obstacle(d.target))
 	default:
-		o.rendering, o.publishing, o.status.IndexDigest = v1alpha1.ReasonAllRendered, v1alpha1.ReasonPublished, d.target.Status.Index.Digest
+		o.rendering = v1alpha1.ReasonAllRendered
+		o.publishing = v1alpha1.ReasonPublished
+		o.status.IndexDigest = d.target.Status.Index.Digest
 		return true
 	}
 	return false

@@ -21,7 +21,8 @@ func changes(stored, next *v1alpha1.Release, outcomes []*outcome) []event.Event 
 	}
 	events := newNotices(stored, next)
 	for i, t := range next.Status.Targets {
-		o, old := outcomes[i], before[t.Target]
+		o := outcomes[i]
+		old := before[t.Target]
 		if o.progressing || len(t.Blocking) == 0 || slices.Equal(old.Blocking, t.Blocking) {
 			continue
 		}

@@ -34,7 +34,8 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	if err := c.reader.List(ctx, &releases, client.UnsafeDisableDeepCopy); err != nil {
 		return // The cache has not synced yet.
 	}
-	reasons, missing := map[string]float64{v1alpha1.ReasonAvailable: 0}, sets.New[v1alpha1.BlockingDependency]()
+	reasons := map[string]float64{v1alpha1.ReasonAvailable: 0}
+	missing := sets.New[v1alpha1.BlockingDependency]()
 	for i := range releases.Items {
 		status := &releases.Items[i].Status
 		if ready := meta.FindStatusCondition(status.Conditions, v1alpha1.TypeReady); ready != nil {
@@ -42,7 +43,8 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 		}
 		for _, t := range status.Targets {
 			for _, b := range t.Blocking {
-				if b.RequiredBy = ""; b.Reason == v1alpha1.ReasonArtifactMissing {
+				b.RequiredBy = ""
+				if b.Reason == v1alpha1.ReasonArtifactMissing {
 					missing.Insert(b)
 				}
 			}

@@ -54,7 +54,9 @@ func (o *outcome) recheck(after time.Duration) { o.validFor = min(o.validFor, af
 
 // stop records why the Release is not ready.
 func (o *outcome) stop(phase v1alpha1.ReleasePhase, reason, message string) {
-	o.status.Phase, o.status.Reason, o.status.Message = phase, reason, gate.Truncate(message)
+	o.status.Phase = phase
+	o.status.Reason = reason
+	o.status.Message = gate.Truncate(message)
 	o.recheck(preflight.MissingTTL)
 }
 
@@ -68,7 +70,8 @@ func (o *outcome) block(v gate.Verdict) {
 		o.rendering = v1alpha1.ReasonFailed
 	}
 	o.stop(phase, string(v.Reason), v.Message)
-	o.verdict, o.closure.Blocking = v, count(v.Blocked)
+	o.verdict = v
+	o.closure.Blocking = count(v.Blocked)
 	// NotResolved also shows between the two writes that update a lock.
 	o.progressing = v.Reason == gate.PlanPending || v.Reason == gate.WaitingForDependencies || v.Reason == gate.NotResolved
 	for _, b := range v.Blocking {

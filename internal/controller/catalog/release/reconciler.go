@@ -85,7 +85,8 @@ func (r *Reconciler) sync(ctx context.Context, stored *v1alpha1.Release, m *memo
 	if err != nil {
 		return 0, err
 	}
-	now, after := r.timer.Now(), preflight.PresentTTL
+	now := r.timer.Now()
+	after := preflight.PresentTTL
 	for _, o := range outcomes {
 		after = min(after, max(o.evaluatedAt.Add(o.validFor).Sub(now), time.Second))
 	}
@@ -118,7 +119,8 @@ func (r *Reconciler) sync(ctx context.Context, stored *v1alpha1.Release, m *memo
 // evaluateAll returns the outcome for each bound Target, reusing those in the memo.
 func (r *Reconciler) evaluateAll(ctx context.Context, s *subject, m *memo) ([]*outcome, error) {
 	if fingerprint := s.fingerprint(); m.fingerprint != fingerprint {
-		m.fingerprint, m.outcomes = fingerprint, nil
+		m.fingerprint = fingerprint
+		m.outcomes = nil
 	}
 	targets := slices.Collect(maps.Keys(s.targets))
 	outcomes := make([]*outcome, len(targets))

@@ -38,7 +38,8 @@ func (s *subject) summarize(outcomes []*outcome) *v1alpha1.Release {
 	}
 	status := &release.Status
 	if s.root != nil {
-		status.Version, status.LockDigest = s.root.Spec.Tag, s.root.Status.LockDigest
+		status.Version = s.root.Spec.Tag
+		status.LockDigest = s.root.Status.LockDigest
 		status.EffectiveUniqueName = cmp.Or(release.Spec.UniqueName, s.root.Spec.ComponentRef.Name)
 	}
 	for _, o := range outcomes {
@@ -89,7 +90,9 @@ func listTargets(outcomes []*outcome) []v1alpha1.ReleaseTargetStatus {
 			used += len(warning)
 		}
 		if used > maxDetailBytes {
-			t.Message, t.Blocking, t.Warnings = "", nil, nil
+			t.Message = ""
+			t.Blocking = nil
+			t.Warnings = nil
 		}
 	}
 	return listed

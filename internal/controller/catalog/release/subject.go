@@ -142,8 +142,10 @@ func (s *subject) loadTargets(ctx context.Context, reader client.Reader) error {
 	owned := map[string][]catalog.Ref{}
 	for i := range bindings.Items {
 		if b := &bindings.Items[i]; b.DeletionTimestamp == nil {
-			target, owner := objects.Resolve(b.Spec.TargetRef, b.Namespace), rollout.ProfileName(b)
-			s.targets[target], owned[owner] = nil, append(owned[owner], target)
+			target := objects.Resolve(b.Spec.TargetRef, b.Namespace)
+			owner := rollout.ProfileName(b)
+			s.targets[target] = nil
+			owned[owner] = append(owned[owner], target)
 		}
 	}
 	for i := range s.profiles {

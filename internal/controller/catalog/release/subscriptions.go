@@ -76,7 +76,10 @@ func (s *subscriptions) watch(ctx context.Context, scheme *runtime.Scheme, q que
 		return err
 	}
 	o := options.Cache(s.options.Namespaces)
-	o.Scheme, o.Mapper, o.HTTPClient, o.DefaultTransform = scheme, s.mgr.GetRESTMapper(), s.mgr.GetHTTPClient(), trimSubscription
+	o.Scheme = scheme
+	o.Mapper = s.mgr.GetRESTMapper()
+	o.HTTPClient = s.mgr.GetHTTPClient()
+	o.DefaultTransform = trimSubscription
 	o.DefaultWatchErrorHandler = func(_ context.Context, _ *toolscache.Reflector, err error) {
 		s.options.Logger.Debug("Cannot watch Subscriptions", "error", err) // Billing may have been uninstalled.
 	}
@@ -133,7 +136,9 @@ func trimSubscription(obj any) (any, error) {
 		return obj, nil
 	}
 	trimmed := &billingv1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: sub.Namespace, Name: sub.Name, UID: sub.UID, ResourceVersion: sub.ResourceVersion}}
-	trimmed.Spec.Lifecycle, trimmed.Status.ActivatedAt, trimmed.Status.DeactivatedAt = sub.Spec.Lifecycle, sub.Status.ActivatedAt, sub.Status.DeactivatedAt
+	trimmed.Spec.Lifecycle = sub.Spec.Lifecycle
+	trimmed.Status.ActivatedAt = sub.Status.ActivatedAt
+	trimmed.Status.DeactivatedAt = sub.Status.DeactivatedAt
 	if c := meta.FindStatusCondition(sub.Status.Conditions, v1alpha1.TypeReady); c != nil {
 		trimmed.Status.Conditions = []metav1.Condition{{Type: c.Type, Status: c.Status, Reason: c.Reason}}
 	}

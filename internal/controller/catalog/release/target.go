@@ -90,11 +90,13 @@ func (s *subject) notAccepted(planned *v1alpha1.TargetRelease, o *outcome) {
 		o.block(gate.Rejected(s.blocker(gate.Finding{Reason: v1alpha1.ReasonFiltered, Message: planned.Message})))
 		o.stop(v1alpha1.PhaseFiltered, v1alpha1.ReasonFiltered, planned.Message)
 	case planned.Reason == v1alpha1.ReasonGated:
-		o.verdict, o.publishing = gate.Verdict{Reason: gate.PlanPending, Message: planned.Message}, v1alpha1.ReasonGated
+		o.verdict = gate.Verdict{Reason: gate.PlanPending, Message: planned.Message}
+		o.publishing = v1alpha1.ReasonGated
 		o.stop(v1alpha1.PhaseGated, v1alpha1.ReasonGated, planned.Message)
 	default:
 		o.block(gate.Rejected(s.blocker(gate.Finding{Reason: gate.Reason(planned.Reason), Message: planned.Message})))
-		o.status.Phase, o.kept = v1alpha1.PhaseRejected, planned.State == v1alpha1.ReleaseStateKeptPrevious
+		o.status.Phase = v1alpha1.PhaseRejected
+		o.kept = planned.State == v1alpha1.ReleaseStateKeptPrevious
 	}
 }
 

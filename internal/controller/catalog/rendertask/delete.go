@@ -115,7 +115,8 @@ func (e *external) addOtherTasks(ctx context.Context, j *job, used *usage) error
 		if other.DeletionTimestamp != nil || other.Namespace != j.task.Namespace || other.Spec.BaseURL != j.Host || other.Spec.Repository != j.task.Spec.Repository {
 			continue
 		}
-		used.digests[digestOf(other)], used.digests[other.Status.ChartDigest] = true, true
+		used.digests[digestOf(other)] = true
+		used.digests[other.Status.ChartDigest] = true
 		used.tag = used.tag || other.Spec.Tag == j.task.Spec.Tag
 		used.chart = used.chart || other.Status.Artifact == nil
 	}

@@ -8,7 +8,8 @@ import (
 )
 
 func recordOutput(task *v1alpha1.RenderTask, out *render.Output) {
-	status, repository := &task.Status, task.Spec.BaseURL+"/"+task.Spec.Repository
+	status := &task.Status
+	repository := task.Spec.BaseURL + "/" + task.Spec.Repository
 	status.ChartURL = "oci://" + repository + ":" + task.Spec.Tag
 	status.Artifact = &v1alpha1.RenderedArtifact{
 		Reference: repository + "@" + out.Artifact.Digest(), Digest: out.Artifact.Digest(),

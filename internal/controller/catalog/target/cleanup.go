@@ -28,7 +28,8 @@ func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, no
 	if err != nil || !allows(t, xpv2.ManagementActionDelete) {
 		return err
 	}
-	inUse, unused := usedBy(t, nodes), map[types.UID]time.Time{}
+	inUse := usedBy(t, nodes)
+	unused := map[types.UID]time.Time{}
 	for i := range tasks {
 		task := &tasks[i]
 		if task.DeletionTimestamp != nil || inUse(task) {
@@ -47,8 +48,10 @@ func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, no
 
 func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.RenderTask) bool {
 	type identity struct{ version, instance string }
-	names, artifacts := map[string]bool{}, map[string]bool{}
-	undecided, published := map[identity]bool{}, map[string]bool{}
+	names := map[string]bool{}
+	artifacts := map[string]bool{}
+	undecided := map[identity]bool{}
+	published := map[string]bool{}
 	for _, n := range t.Status.Plan.Nodes {
 		switch state := nodes[n.ID]; {
 		case state == nil:
@@ -59,10 +62,12 @@ func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.R
 		}
 	}
 	for _, n := range ptr.Deref(t.Status.Index, v1alpha1.TargetIndex{}).Nodes {
-		artifacts[n.ArtifactRepository+n.ArtifactDigest], published[n.ArtifactRepository+" "+n.ComponentVersionRef.Name] = true, true
+		artifacts[n.ArtifactRepository+n.ArtifactDigest] = true
+		published[n.ArtifactRepository+" "+n.ComponentVersionRef.Name] = true
 	}
 	return func(task *v1alpha1.RenderTask) bool {
-		version, repository := task.Spec.ComponentVersionRef.Name, task.Spec.BaseURL+"/"+task.Spec.Repository
+		version := task.Spec.ComponentVersionRef.Name
+		repository := task.Spec.BaseURL + "/" + task.Spec.Repository
 		switch {
 		case names[task.Name] || undecided[identity{version, task.Spec.Instance}]:
 			return true

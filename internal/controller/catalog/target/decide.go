@@ -38,7 +38,8 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *ro
 	}
 	t.Report(registryResolved)
 	e.waitingSince = cmp.Or(t.Status.WaitingSince, e.timestamp())
-	ready, published := readyArtifacts(nodes), collected.Input.Published
+	ready := readyArtifacts(nodes)
+	published := collected.Input.Published
 	for e.selectNext(t, collected, result, ready, e.failedReleases(ctx, used, nodes)) {
 		if !mayPush(t) {
 			reportUnpublished(t, v1alpha1.ReasonObserveOnly, "spec.managementPolicies does not allow publishing")
@@ -52,7 +53,8 @@ func (e *external) decide(ctx context.Context, t *v1alpha1.Target, collected *ro
 			return true, e.storePlan(ctx, t)
 		}
 		count := len(ready)
-		if maps.DeleteFunc(ready, func(_ string, a plan.Artifact) bool { return a.Digest == lost.Digest }); len(ready) == count {
+		maps.DeleteFunc(ready, func(_ string, a plan.Artifact) bool { return a.Digest == lost.Digest })
+		if len(ready) == count {
 			return false, e.registryFailed(t, fmt.Errorf("%s@%s is no longer in the registry; waiting for its RenderTask to push it again", lost.Repository, lost.Digest))
 		}
 	}
@@ -119,7 +121,8 @@ func (e *external) failedReleases(ctx context.Context, planned []v1alpha1.PlanNo
 func (e *external) selectNext(t *v1alpha1.Target, collected *rollout.Collection, result plan.Result, ready map[string]plan.Artifact, failed sets.Set[string]) bool {
 	published := collected.Input.Published
 	e.next, e.waiting = plan.Publishable(collected.Input, result, ready)
-	if t.Status.WaitingSince = nil; len(e.waiting) > 0 {
+	t.Status.WaitingSince = nil
+	if len(e.waiting) > 0 {
 		t.Status.WaitingSince = e.waitingSince
 		e.wakeAt(t, e.now.Add(recheck))
 		// A withdrawal does not wait: a deleted Release is billed until it is withdrawn.

@@ -24,10 +24,13 @@ func (e *external) plan(ctx context.Context, t *v1alpha1.Target) (*rollout.Colle
 	if collected.Incomplete != nil {
 		e.wakeAt(t, e.now.Add(recheck))
 	}
-	result, previous := plan.Build(collected.Input), t.Status.Plan
+	result := plan.Build(collected.Input)
+	previous := t.Status.Plan
 	added := newVersions(t, collected.Input.Published, result.Plan)
-	t.Status.Plan, t.Status.Releases = rollout.ToPlan(result.Plan), collected.ToReleases(result.Verdicts)
-	t.Status.NodeCount, t.Status.ReleaseCount = int32(len(result.Plan.Nodes)), int32(len(result.Verdicts)) //nolint:gosec // Far below 2^31.
+	t.Status.Plan = rollout.ToPlan(result.Plan)
+	t.Status.Releases = collected.ToReleases(result.Verdicts)
+	t.Status.NodeCount = int32(len(result.Plan.Nodes))  //nolint:gosec // Far below 2^31.
+	t.Status.ReleaseCount = int32(len(result.Verdicts)) //nolint:gosec // Far below 2^31.
 	t.Status.ObservedGeneration = t.Generation
 	t.Report(releasesResolved(result))
 	recordPlan(t)

@@ -37,9 +37,11 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 	if err != nil || e.registry != nil {
 		return err
 	}
-	reason, message := v1alpha1.ReasonNotFound, fmt.Sprintf("Registry %s in spec.renderRegistryRef does not exist", ref)
+	reason := v1alpha1.ReasonNotFound
+	message := fmt.Sprintf("Registry %s in spec.renderRegistryRef does not exist", ref)
 	if !granted {
-		reason, message = v1alpha1.ReasonNotGranted, rollout.NotGranted(catalog.Target, t.Namespace, "Registry", ref.Namespace)
+		reason = v1alpha1.ReasonNotGranted
+		message = rollout.NotGranted(catalog.Target, t.Namespace, "Registry", ref.Namespace)
 	}
 	t.Report(v1alpha1.False(v1alpha1.TypeRegistryResolved, reason, message))
 	reportUnpublished(t, reason, message)
@@ -48,7 +50,8 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 
 // registryFailed reports a failed request and returns its error.
 func (e *external) registryFailed(t *v1alpha1.Target, err error) error {
-	condition, denied := registryResolved, problem.ReasonOf(err) == problem.AuthenticationFailed
+	condition := registryResolved
+	denied := problem.ReasonOf(err) == problem.AuthenticationFailed
 	switch {
 	case errors.Is(err, oci.ErrTagImmutable):
 		err = fmt.Errorf("%w, because every new index overwrites it", err)
@@ -157,15 +160,20 @@ func (e *external) setIndex(t *v1alpha1.Target, digest string, record plan.Recor
 	if e.trackMove(t) {
 		e.recorder.Event(t, xpevent.Warning("IndexMoved", fmt.Errorf("the index moved from %s to %s; bootstrap the cluster again", stored.Reference, e.reference())))
 	}
-	stored.Reference, stored.Digest, stored.PushedAt = e.reference(), digest, &metav1.Time{Time: record.PushedAt}
+	stored.Reference = e.reference()
+	stored.Digest = digest
+	stored.PushedAt = &metav1.Time{Time: record.PushedAt}
 	rollout.SetPublished(stored, record.Plan)
-	t.Status.Index, t.Status.BootstrapVersion, e.intact = stored, record.Sequence, true
+	t.Status.Index = stored
+	t.Status.BootstrapVersion = record.Sequence
+	e.intact = true
 	reportMove(t)
 }
 
 func (m *memo) remember(digest string, record plan.Record) {
 	record.Plan = plan.Plan{}
-	m.digest, m.header = digest, record
+	m.digest = digest
+	m.header = record
 }
 
 // timestamp returns the time with the precision that the API server stores.

@@ -38,7 +38,8 @@ func NewView(p bill.Period, byDay bool, now time.Time) View {
 // Spread divides an amount of a whole month, such as an adjustment, evenly among the hours of
 // the month that have begun, and visits the parts in the view.
 func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
-	month, amount := bill.MonthOf(e.Time), e.Amount
+	month := bill.MonthOf(e.Time)
+	amount := e.Amount
 	hours := bill.Micros(earlier(month.To, v.end).Sub(month.From) / hour.Length)
 	until := func(t time.Time) bill.Micros { // Divides first, so that it cannot overflow.
 		passed := bill.Micros(t.Sub(month.From) / hour.Length)
@@ -48,7 +49,9 @@ func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
 		if !span.From.Before(month.To) {
 			break
 		}
-		if e.Time, e.Amount = span.From, until(span.To)-until(span.From); e.Amount == 0 {
+		e.Time = span.From
+		e.Amount = until(span.To) - until(span.From)
+		if e.Amount == 0 {
 			continue
 		}
 		if err := visit(e); err != nil {
@@ -127,7 +130,8 @@ type balance struct {
 // Accrue visits the entries that turn the fee's charges in the view into its accrued amounts.
 // It can return money.ErrOverflow.
 func (v View) Accrue(f *Fee, visit Visitor) error {
-	spans, fee := v.after(f.Active.ActivatedAt), f.Terms.Apply(f.Active)
+	spans := v.after(f.Active.ActivatedAt)
+	fee := f.Terms.Apply(f.Active)
 	if len(spans) == 0 {
 		return nil
 	}
@@ -149,7 +153,8 @@ func (v View) Accrue(f *Fee, visit Visitor) error {
 				return err
 			}
 		}
-		if opening = closing; !span.To.Before(f.ChargedEnd) {
+		opening = closing
+		if !span.To.Before(f.ChargedEnd) {
 			break
 		}
 	}
@@ -165,7 +170,8 @@ func (v View) Unsettled(f *Fee, month bill.Period) (bill.Sums, error) {
 	if !month.From.Before(earlier(v.end, f.ChargedEnd)) {
 		return sums, nil
 	}
-	fee, now := f.Terms.Apply(f.Active), earlier(month.To, v.end)
+	fee := f.Terms.Apply(f.Active)
+	now := earlier(month.To, v.end)
 	b, err := v.balance(f, fee, now)
 	if err == nil && b.amount != 0 && !b.due.After(month.To) {
 		err = sums.Add(b.currency, b.amount)
@@ -183,9 +189,11 @@ func (v View) Unsettled(f *Fee, month bill.Period) (bill.Sums, error) {
 
 // change returns closing minus opening, in one part if both belong to the same group.
 func change(opening, closing balance) [2]balance {
-	opening.amount, opening.provisional = -opening.amount, -opening.provisional
+	opening.amount = -opening.amount
+	opening.provisional = -opening.provisional
 	if opening.version == closing.version && opening.currency == closing.currency {
-		closing.amount, closing.provisional = closing.amount+opening.amount, closing.provisional+opening.provisional
+		closing.amount = closing.amount + opening.amount
+		closing.provisional = closing.provisional + opening.provisional
 		return [2]balance{closing}
 	}
 	return [2]balance{opening, closing}

@@ -63,7 +63,8 @@ func Covered(arranged []Subscription, budgets map[string]Budget) []Subscription 
 			s.ParentUID = nil
 		}
 		if _, has := budgets[s.UID]; has || s.ParentUID != nil {
-			covered, namespaces[s.UID] = append(covered, s), s.Namespace
+			covered = append(covered, s)
+			namespaces[s.UID] = s.Namespace
 		}
 	}
 	return covered

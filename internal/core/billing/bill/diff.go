@@ -43,7 +43,8 @@ type DiffPeriods struct {
 func NewDiff(before, after *Grouping) (Diff, error) {
 	d := Diff{Items: []DiffItem{}, By: before.keys, Names: maps.Clone(before.names)}
 	maps.Copy(d.Names, after.names)
-	left, right := slices.Collect(before.Groups()), slices.Collect(after.Groups())
+	left := slices.Collect(before.Groups())
+	right := slices.Collect(after.Groups())
 	d.Items = slices.Grow(d.Items, max(len(left), len(right)))
 	var err error
 	for len(left)+len(right) > 0 { // Merge the two sorted lists.
@@ -53,10 +54,14 @@ func NewDiff(before, after *Grouping) (Diff, error) {
 		}
 		var item DiffItem
 		if order <= 0 {
-			item.Keys, item.Before, left = left[0].Keys, left[0].Total, left[1:]
+			item.Keys = left[0].Keys
+			item.Before = left[0].Total
+			left = left[1:]
 		}
 		if order >= 0 {
-			item.Keys, item.After, right = right[0].Keys, right[0].Total, right[1:]
+			item.Keys = right[0].Keys
+			item.After = right[0].Total
+			right = right[1:]
 		}
 		if item.Change, err = newChange(item.Before, item.After); err != nil {
 			return Diff{}, err

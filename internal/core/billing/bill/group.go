@@ -96,7 +96,8 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 	}
 	c := cell{cohort: g.cohort(e.Version), currency: g.word(e.Currency), amount: e.Amount}
 	if forecast {
-		c.amount, c.forecast = 0, e.Amount
+		c.amount = 0
+		c.forecast = e.Amount
 	}
 	if BySource(g.keys) {
 		c.meter = g.word(string(g.source(e)))
@@ -138,9 +139,11 @@ func (g *Grouping) cohort(v *Version) int32 {
 	cohort, known := g.cohortByValues[values]
 	if !known {
 		cohort = int32(len(g.cohorts)) //nolint:gosec // Memory runs out first.
-		g.cohorts, g.cohortByValues[values] = append(g.cohorts, v), cohort
+		g.cohorts = append(g.cohorts, v)
+		g.cohortByValues[values] = cohort
 	}
-	if g.cohortOf[v] = cohort; v.wholeAccount() {
+	g.cohortOf[v] = cohort
+	if v.wholeAccount() {
 		g.names[AccountLabel(v.Account)] = AccountLabel(v.Account)
 	} else {
 		g.names[v.UID] = v.Namespace + "/" + v.Name
@@ -152,7 +155,8 @@ func (g *Grouping) word(text string) int32 {
 	i, known := g.wordIndex[text]
 	if !known {
 		i = int32(len(g.words)) //nolint:gosec // Memory runs out first.
-		g.words, g.wordIndex[text] = append(g.words, text), i
+		g.words = append(g.words, text)
+		g.wordIndex[text] = i
 	}
 	return i
 }
@@ -164,7 +168,8 @@ func (g *Grouping) origin(o Origin) int32 {
 	i, known := g.originIndex[o]
 	if !known {
 		i = int32(len(g.origins)) //nolint:gosec // Memory runs out first.
-		g.origins, g.originIndex[o] = append(g.origins, o), i
+		g.origins = append(g.origins, o)
+		g.originIndex[o] = i
 	}
 	return i
 }
@@ -184,7 +189,8 @@ func (g *Grouping) merge() {
 			kept = append(kept, c)
 		}
 	}
-	g.cells, g.merged = kept, len(kept)
+	g.cells = kept
+	g.merged = len(kept)
 }
 
 // Groups returns the groups, sorted bytewise by their values in the order of the keys.
@@ -192,14 +198,17 @@ func (g *Grouping) Groups() iter.Seq[Group] {
 	slices.SortFunc(g.cells, g.compare)
 	return func(yield func(Group) bool) {
 		for rest := g.cells; len(rest) > 0; {
-			first, group := rest[0], Group{Keys: make(map[Key]string, len(g.keys))}
+			first := rest[0]
+			group := Group{Keys: make(map[Key]string, len(g.keys))}
 			for _, key := range g.keys {
 				group.Keys[key] = g.value(first, key)
 			}
 			var forecast Sums
 			for ; len(rest) > 0 && g.compare(first, rest[0]) == 0; rest = rest[1:] {
 				currency := g.words[rest[0].currency]
-				_, _ = group.Total.Add(currency, rest[0].amount), forecast.Add(currency, rest[0].forecast) // Bounded by debits and credits.
+				// Bounded by debits and credits.
+				_ = group.Total.Add(currency, rest[0].amount)
+				_ = forecast.Add(currency, rest[0].forecast)
 			}
 			if g.hasForecast {
 				group.Forecast = new(forecast)

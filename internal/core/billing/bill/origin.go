@@ -36,7 +36,8 @@ func otherOrigin(name string) Origin {
 // WorkloadOrigin returns the Origin of usage. An empty name stands for usage that is known
 // only by its namespace.
 func WorkloadOrigin(namespace, kind, name string) Origin {
-	if namespace = cmp.Or(namespace, "__unallocated__"); name == "" {
+	namespace = cmp.Or(namespace, "__unallocated__")
+	if name == "" {
 		return Origin{Namespace: namespace, Workload: "(namespace " + namespace + ")"}
 	}
 	return Origin{Namespace: namespace, Workload: namespace + "/" + kind + "/" + name}

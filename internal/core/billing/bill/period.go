@@ -106,7 +106,8 @@ func (p Period) Split(byDay bool) []Period {
 		if end.After(p.To) {
 			end = p.To
 		}
-		parts, p.From = append(parts, Period{From: p.From, To: end}), end
+		parts = append(parts, Period{From: p.From, To: end})
+		p.From = end
 	}
 	return parts
 }
@@ -152,10 +153,13 @@ func (p Period) IsMonth() bool {
 
 // String returns the form that ParsePeriod reads, or both ends of any other range.
 func (p Period) String() string {
-	from, to := p.From.UTC(), p.To.UTC()
-	layout, unit := hourLayout, time.Hour
+	from := p.From.UTC()
+	to := p.To.UTC()
+	layout := hourLayout
+	unit := time.Hour
 	if from.Truncate(day).Equal(from) && to.Truncate(day).Equal(to) {
-		layout, unit = time.DateOnly, day
+		layout = time.DateOnly
+		unit = day
 	}
 	switch {
 	case p.IsMonth():

@@ -35,7 +35,8 @@ func (m *Micros) UnmarshalText(text []byte) error {
 
 // Decimal returns the amount in currency units with six decimals, such as -1.500000.
 func (m Micros) Decimal() string {
-	units, fraction := m/money.PerUnit, m%money.PerUnit
+	units := m / money.PerUnit
+	fraction := m % money.PerUnit
 	if m < 0 {
 		return fmt.Sprintf("-%d.%06d", -units, -fraction)
 	}

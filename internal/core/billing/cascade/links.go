@@ -63,6 +63,7 @@ func (l *links) addParent(root string, child, parent ref.Key) {
 		if _, known := l.parents[root][parent]; known || !removed {
 			return
 		}
-		child, parent = parent, next
+		child = parent
+		parent = next
 	}
 }

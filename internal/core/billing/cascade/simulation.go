@@ -50,7 +50,8 @@ func simulate(l *links, deleted []int) map[int]gate.Decision {
 func (s *simulation) converge() {
 	for len(s.queue)+len(s.lost) > 0 {
 		if len(s.queue) == 0 {
-			s.queue, s.lost = append(s.queue, s.dependents[s.lost[0]]...), s.lost[1:]
+			s.queue = append(s.queue, s.dependents[s.lost[0]]...)
+			s.lost = s.lost[1:]
 			continue
 		}
 		i := s.queue[0]

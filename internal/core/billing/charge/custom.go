@@ -53,13 +53,15 @@ type Declaration struct {
 // without zeros. history is oldest first. Each entry applies from the second of its From,
 // and the first also before.
 func Declared(history []Declaration, active tick.ActivePeriod, window time.Time) map[meter.Name]*big.Rat {
-	start, end := max(window.Unix(), active.ActivatedAt.Unix()), window.Add(hour.Length).Unix()
+	start := max(window.Unix(), active.ActivatedAt.Unix())
+	end := window.Add(hour.Length).Unix()
 	if active.Ended() {
 		end = min(end, active.DeactivatedAt.Unix())
 	}
 	sums := map[meter.Name]*big.Rat{}
 	for i, d := range history {
-		from, to := start, end
+		from := start
+		to := end
 		if i > 0 {
 			from = max(from, d.From.Unix())
 		}

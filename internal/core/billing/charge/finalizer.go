@@ -109,7 +109,8 @@ func (c Calculator) CloseOut(run Run, feeCurrency string) ([]Row, error) {
 	}
 
 	var rows []Row
-	first, last := c.finalEnd(run), hourAtOrAfter(end).Add(-hour.Length)
+	first := c.finalEnd(run)
+	last := hourAtOrAfter(end).Add(-hour.Length)
 	if ending := hour.Of(c.active.DeactivatedAt); first.Before(ending) {
 		first = ending
 	}

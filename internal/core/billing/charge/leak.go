@@ -51,7 +51,8 @@ type Selection struct {
 // involved holds the positions in Payers of the Subscriptions that cause the leak.
 func (s Selection) Leak(books PriceBooks) (leak Leak, involved []int, found bool) {
 	var all, metering, charged []int
-	sum, largest := new(big.Rat), new(big.Rat)
+	sum := new(big.Rat)
+	largest := new(big.Rat)
 	for i, meters := range s.Payers {
 		all = append(all, i)
 		if !slices.ContainsFunc(meters, func(m Meter) bool { return m.Name.Covers(s.Meter) }) {
@@ -78,13 +79,19 @@ func (s Selection) Leak(books PriceBooks) (leak Leak, involved []int, found bool
 	case len(all) == 0:
 		leak.Reason = NoSubscription
 	case len(metering) == 0:
-		leak.Reason, involved = NoMeter, all
+		leak.Reason = NoMeter
+		involved = all
 	case len(charged) == 0:
-		leak.Reason, involved = NoRequest, metering
+		leak.Reason = NoRequest
+		involved = metering
 	case !books.rated(s.Usage):
-		leak.Reason, leak.Quantity, involved = NoRate, largest, charged
+		leak.Reason = NoRate
+		leak.Quantity = largest
+		involved = charged
 	default:
-		leak.Reason, leak.Quantity, involved = BilledTwice, sum.Sub(sum, largest), charged
+		leak.Reason = BilledTwice
+		leak.Quantity = sum.Sub(sum, largest)
+		involved = charged
 	}
 	return leak, involved, leak.Quantity.Sign() > 0
 }

@@ -69,7 +69,8 @@ func (m Minutes) Sum(first, end int) (decimal.Decimal, error) {
 // Subscription starts when another ends, each minute therefore counts for exactly one.
 func ActiveMinutes(active tick.ActivePeriod, window time.Time) (first, end int) {
 	elapsed := func(t time.Time) int { return int(min(max(t.Sub(window), 0), hour.Length) / time.Minute) }
-	first, end = elapsed(active.ActivatedAt), MinutesPerHour
+	first = elapsed(active.ActivatedAt)
+	end = MinutesPerHour
 	if active.Ended() {
 		end = elapsed(active.DeactivatedAt)
 	}

@@ -21,7 +21,8 @@ const DefaultMaxAmount money.Micros = 1_000_000_000_000_000
 // given number of hours. The error wraps [ErrImplausible].
 func (c Calculator) CheckPlausible(rows []Row, hours int, maxAmount money.Micros) error {
 	// Custom rows are not counted: edits within an hour can declare any number of classes.
-	count, sources := 0, c.SourceCount()-len(c.terms.Custom)
+	count := 0
+	sources := c.SourceCount() - len(c.terms.Custom)
 	for i := range rows {
 		if !c.terms.Custom.Cover(rows[i].Source) {
 			count++

@@ -155,7 +155,8 @@ func (c Calculator) feeRow(window, end time.Time, currency string) (Row, error) 
 // so the margin alone is never billed. It returns false if no rated usage
 // remains, which is distinct from a row with a zero amount.
 func (m Meter) row(window time.Time, usage []Usage, books PriceBooks) (Row, bool, error) {
-	amount, quantity := new(big.Rat), new(big.Rat)
+	amount := new(big.Rat)
+	quantity := new(big.Rat)
 	var parts []part
 	for _, u := range usage {
 		if u.Meter != m.Name {
@@ -220,7 +221,9 @@ func mergePart(parts []part, p part) []part {
 func (r *Row) attribute(parts []part) {
 	slices.SortFunc(parts, func(a, b part) int { return cmp.Compare(a.book.ID, b.book.ID) })
 	first := parts[0]
-	r.BookID, r.Currency, r.UnitPrice = first.book.ID, first.book.Currency, &first.price
+	r.BookID = first.book.ID
+	r.Currency = first.book.Currency
+	r.UnitPrice = &first.price
 	if len(parts) == 1 {
 		r.Details.Used = first.usedDetail()
 		return

@@ -15,7 +15,8 @@ func (r *Row) EachCurrency(add func(currency string, amount money.Micros) error)
 	if len(r.Details.Books) == 0 {
 		return add(r.Currency, r.Amount)
 	}
-	rest, last := r.Amount, len(r.Details.Books)-1
+	rest := r.Amount
+	last := len(r.Details.Books) - 1
 	for _, book := range r.Details.Books[:last] {
 		quantity, ok := new(big.Rat).SetString(book.Quantity)
 		if !ok {

@@ -40,7 +40,8 @@ type Reading struct {
 // billable returns the seconds of a that lie in both the hour and the active period
 // (span), and those that lie in the hour (whole).
 func (a *Allocation) billable(active tick.ActivePeriod, window time.Time) (span, whole int64) {
-	from, to := max(a.Start.Unix(), window.Unix()), min(a.End.Unix(), window.Unix()+secondsPerHour)
+	from := max(a.Start.Unix(), window.Unix())
+	to := min(a.End.Unix(), window.Unix()+secondsPerHour)
 	whole = max(0, to-from)
 	from = max(from, active.ActivatedAt.Unix())
 	if active.Ended() {
@@ -67,7 +68,10 @@ type tallyPart struct {
 
 // Reset empties the tally and keeps its memory. Further allocations are added on the bases
 // of meters.
-func (t *Tally) Reset(meters Meters) { t.meters, t.parts = meters, t.parts[:0] }
+func (t *Tally) Reset(meters Meters) {
+	t.meters = meters
+	t.parts = t.parts[:0]
+}
 
 func (t *Tally) sum(name meter.Name, bookID, divisor int64) *Scaled {
 	for i := range t.parts {
@@ -77,7 +81,9 @@ func (t *Tally) sum(name meter.Name, bookID, divisor int64) *Scaled {
 	}
 	t.parts = slices.Grow(t.parts, 1)[:len(t.parts)+1]
 	p := &t.parts[len(t.parts)-1]
-	p.meter, p.bookID, p.divisor = name, bookID, divisor
+	p.meter = name
+	p.bookID = bookID
+	p.divisor = divisor
 	p.sum.Int.SetInt64(0)
 	return &p.sum
 }
@@ -105,11 +111,13 @@ func (acc *Accumulator) Add(t *Tally, a *Allocation, active tick.ActivePeriod, w
 	}
 	share := whole
 	if span == whole {
-		span, share = 1, 1
+		span = 1
+		share = 1
 	}
 	for i := range a.Readings {
 		r := &a.Readings[i]
-		value, seconds := &r.Used, int64(1)
+		value := &r.Used
+		seconds := int64(1)
 		switch {
 		case r.Meter.OverWindow && a.OverWindow:
 			seconds = secondsPerHour
@@ -118,7 +126,8 @@ func (acc *Accumulator) Add(t *Tally, a *Allocation, active tick.ActivePeriod, w
 		}
 		if r.HasRequest {
 			if b := t.meters.Basis(r.Meter.Name); b != pricing.BasisUsage && b.ChargesRequest(acc.exceeds(&r.Requested, whole, value, seconds)) {
-				value, seconds = &r.Requested, whole
+				value = &r.Requested
+				seconds = whole
 			}
 		}
 		acc.addProduct(t.sum(r.Meter.Name, a.BookID, share*r.Meter.SumPerUnit()), value, seconds*span)

@@ -23,7 +23,9 @@ func (t *Tariff) selectBook(id int64) (err error) {
 	if t.cached && t.bookID == id {
 		return nil
 	}
-	t.bookID, t.price, t.currency = id, 0, t.Books[id].Currency
+	t.bookID = id
+	t.price = 0
+	t.currency = t.Books[id].Currency
 	if rate, rated := t.Books[id].Rates[t.Name]; rated {
 		t.price, err = t.Margin.Apply(rate)
 	}
@@ -82,7 +84,9 @@ func (acc *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string
 // Quantity returns the quantity of the charge for one meter, at the precision of
 // [DecimalQuantity]. It omits usage without a rate.
 func (acc *Accumulator) Quantity(t *Tally, tariff *Tariff) *big.Int {
-	sum, divisor := new(big.Int), big.NewInt(1) // A fraction that is not reduced.
+	// A fraction that is not reduced.
+	sum := new(big.Int)
+	divisor := big.NewInt(1)
 	for i := range t.parts {
 		if p := &t.parts[i]; p.meter == tariff.Name && tariff.Rated(p.bookID) {
 			denominator := acc.denominator(p)

@@ -102,7 +102,8 @@ func (c Calculator) Expecting(end, finalEnd time.Time) Calculator {
 	if c.active.Ended() {
 		return c
 	}
-	c.active, c.expected = c.active.Expecting(end, finalEnd), true
+	c.active = c.active.Expecting(end, finalEnd)
+	c.expected = true
 	if c.fee != nil {
 		c.fee = new(c.terms.Fee.Apply(c.active))
 	}

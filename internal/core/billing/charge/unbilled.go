@@ -40,7 +40,8 @@ func (acc *Accumulator) Unbilled(a *Allocation, window time.Time, name meter.Nam
 		var rated []bool
 		for _, p := range payers {
 			if !p.Active.ActivatedAt.After(from) && (!p.Active.Ended() || p.Active.DeactivatedAt.After(from)) {
-				s.Payers, rated = append(s.Payers, p.Meters), append(rated, p.Rated)
+				s.Payers = append(s.Payers, p.Meters)
+				rated = append(rated, p.Rated)
 			}
 		}
 		// Without PriceBooks, NoRate involves the payers that have something to be charged for.

@@ -107,7 +107,8 @@ func DescribeHours(hours []time.Time) string {
 		if i > first {
 			text += " to " + stamp(i)
 		}
-		ranges, first = append(ranges, text), i+1
+		ranges = append(ranges, text)
+		first = i + 1
 	}
 	if len(ranges) > maxRanges {
 		ranges = append(ranges[:maxRanges], "and more")

@@ -119,13 +119,16 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 		c.Clipped++
 	}
 	if m.GPUs.Sign() > 0 && m.GPUsUsed.Sign() == 0 {
-		c.IdleGPUs, c.FirstIdleGPU = 1, s.Name
+		c.IdleGPUs = 1
+		c.FirstIdleGPU = s.Name
 	}
 	if s.GPUUsage.Sign() > 0 && m.GPUsUsed.Sign() == 0 {
-		c.DroppedGPUs, c.FirstDroppedGPU = 1, s.Name
+		c.DroppedGPUs = 1
+		c.FirstDroppedGPU = s.Name
 	}
 	if kind, found := m.mismeasurement(); found {
-		c.Mismeasured[kind], c.FirstMismeasured[kind] = 1, s.Name
+		c.Mismeasured[kind] = 1
+		c.FirstMismeasured[kind] = s.Name
 	}
 	return m, c
 }

@@ -35,7 +35,8 @@ type MismeasuredRows [len(Mismeasurements)]int64
 // mismeasurement returns the kind of m, or false if it is plausible. An allocation with
 // neither CPU nor memory is a volume or a pod that did not run.
 func (m *Measurement) mismeasurement() (Mismeasurement, bool) {
-	cpu, memory := m.CPUCores.Sign() > 0, m.RAMBytes.Sign() > 0
+	cpu := m.CPUCores.Sign() > 0
+	memory := m.RAMBytes.Sign() > 0
 	if cpu {
 		return NoMemory, !memory
 	}

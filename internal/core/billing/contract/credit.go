@@ -40,7 +40,8 @@ func Draw(credits []Credit, owed map[meter.Name]money.Micros, total money.Micros
 			if amount == 0 {
 				break
 			}
-			drawn[i], total = drawn[i]+amount, total-amount
+			drawn[i] = drawn[i] + amount
+			total = total - amount
 		}
 	}
 	return drawn
@@ -69,7 +70,8 @@ func (p payments) pay(i int, limit money.Micros, visited map[meter.Name]bool) mo
 			p.paid[i][m] += amount
 			return amount
 		}
-		visited[m], paidUp = true, append(paidUp, m)
+		visited[m] = true
+		paidUp = append(paidUp, m)
 	}
 	for _, m := range paidUp {
 		for other := range p.credits {

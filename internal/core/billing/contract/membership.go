@@ -65,7 +65,8 @@ type Index struct {
 
 // NewIndex indexes accounts, which must not change afterwards.
 func NewIndex(accounts []Account) Index {
-	x, uses := Index{byLabel: map[[2]string][]*Account{}}, map[[2]string]int{}
+	x := Index{byLabel: map[[2]string][]*Account{}}
+	uses := map[[2]string]int{}
 	for i := range accounts {
 		a := &accounts[i]
 		if len(a.Selector.MatchLabels) == 0 {
@@ -75,7 +76,8 @@ func NewIndex(accounts []Account) Index {
 		labels := a.Selector.MatchLabels
 		key := slices.MinFunc(slices.Collect(maps.Keys(labels)), func(p, q string) int { return uses[[2]string{p, labels[p]}] - uses[[2]string{q, labels[q]}] })
 		rarest := [2]string{key, labels[key]}
-		x.byLabel[rarest], uses[rarest] = append(x.byLabel[rarest], a), uses[rarest]+1
+		x.byLabel[rarest] = append(x.byLabel[rarest], a)
+		uses[rarest] = uses[rarest] + 1
 	}
 	return x
 }

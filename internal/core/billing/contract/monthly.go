@@ -64,7 +64,8 @@ func (t Tiers) weigh(quantity decimal.Decimal) decimal.Decimal {
 		case reached:
 			return sum.Add(quantity.Sub(below).Mul(factor))
 		case s.UpTo.Cmp(below) > 0:
-			sum, below = sum.Add(s.UpTo.Sub(below).Mul(factor)), *s.UpTo
+			sum = sum.Add(s.UpTo.Sub(below).Mul(factor))
+			below = *s.UpTo
 		}
 	}
 	return quantity
@@ -88,7 +89,8 @@ func (t Tiers) Reached(quantity decimal.Decimal) (parts []statement.Tier) {
 			below = part.UpTo
 		}
 		if t.Mode == "Volume" {
-			part.Quantity, parts = quantity, nil
+			part.Quantity = quantity
+			parts = nil
 		}
 		parts = append(parts, part)
 		if part.UpTo.Sign() == 0 {

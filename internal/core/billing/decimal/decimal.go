@@ -134,7 +134,8 @@ func scanExponent(text string) (int, error) {
 		return 0, ErrSyntax
 	}
 
-	text, sign := text[1:], 1
+	text = text[1:]
+	sign := 1
 	if text != "" && (text[0] == '+' || text[0] == '-') {
 		if text[0] == '-' {
 			sign = -1
@@ -266,7 +267,8 @@ func (d Decimal) Append(to []byte) []byte {
 	digits, exponent := d.AppendDigits(buffer[:0])
 	whole := len(digits) + int(exponent)
 	if whole > 0 {
-		to, digits = append(to, digits[:whole]...), digits[whole:]
+		to = append(to, digits[:whole]...)
+		digits = digits[whole:]
 	} else {
 		to = append(to, '0')
 	}
@@ -313,7 +315,8 @@ func canonical(coefficient *big.Int, exponent int32) Decimal {
 		if remainder.Sign() != 0 {
 			break
 		}
-		coefficient, exponent = quotient, exponent+1
+		coefficient = quotient
+		exponent = exponent + 1
 	}
 	if coefficient.IsInt64() {
 		return Decimal{small: coefficient.Int64(), exponent: exponent}
@@ -324,7 +327,8 @@ func canonical(coefficient *big.Int, exponent int32) Decimal {
 // canonicalSmall is like canonical for a 64-bit coefficient.
 func canonicalSmall(coefficient int64, exponent int32) Decimal {
 	for exponent < 0 && coefficient%10 == 0 {
-		coefficient, exponent = coefficient/10, exponent+1
+		coefficient = coefficient / 10
+		exponent = exponent + 1
 	}
 	return Decimal{small: coefficient, exponent: exponent}
 }

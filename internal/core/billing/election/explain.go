@@ -5,7 +5,8 @@ package election
 // loser. The winner is treated as already active, so the message is the same
 // before and after the result is recorded.
 func Explain(winner, loser PriceBook) string {
-	winner.Incumbent, loser.Incumbent = true, false
+	winner.Incumbent = true
+	loser.Incumbent = false
 	switch {
 	case loser.Deleting:
 		return "this one is being deleted"

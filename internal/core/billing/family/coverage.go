@@ -49,7 +49,8 @@ func (f Family) Provider(dependent Member, offering ref.Key) (Member, bool) {
 		if found && ref.Compare(provider.Key, m.Key) < 0 || f.isDescendant(m, dependent) {
 			continue
 		}
-		provider, found = m, true
+		provider = m
+		found = true
 	}
 	return provider, found
 }

@@ -37,7 +37,8 @@ func NewDataset(cluster, issuer string, month time.Time) *Dataset {
 func (d *Dataset) Charge(c *Charge) Row {
 	r := d.row(&c.Entry)
 	c, contracted := c.prices()
-	quantity, unit := c.pricingQuantity(), cmp.Or(c.Unit, meter.Lookup(c.Meter).Unit)
+	quantity := c.pricingQuantity()
+	unit := cmp.Or(c.Unit, meter.Lookup(c.Meter).Unit)
 	r[fieldCategory] = category(c.Meter)
 	r[fieldDescription] = string(c.Meter.Meter()) + " of " + c.Subscription.Offering
 	if class := c.Meter.Class(); class != "" {
@@ -56,19 +57,25 @@ func (d *Dataset) Charge(c *Charge) Row {
 		return r
 	}
 	r[fieldFrequency] = "Usage-Based"
-	r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(c.used(), quantityScale), unit
+	r[fieldConsumedQuantity] = formatFixed(c.used(), quantityScale)
+	r[fieldConsumedUnit] = unit
 	return r
 }
 
 func (r *Row) setPrices(sku string, quantity *big.Int, unit string, list, contracted money.Micros) {
-	r[fieldUnitPrice], r[fieldListCost] = formatMicros(list), formatProduct(quantity, list)
+	r[fieldUnitPrice] = formatMicros(list)
+	r[fieldListCost] = formatProduct(quantity, list)
 	r[fieldContractedPrice], r[fieldContractedCost] = r[fieldUnitPrice], r[fieldListCost]
 	if contracted != list {
-		r[fieldContractedPrice], r[fieldContractedCost] = formatMicros(contracted), formatProduct(quantity, contracted)
+		r[fieldContractedPrice] = formatMicros(contracted)
+		r[fieldContractedCost] = formatProduct(quantity, contracted)
 	}
 	r[fieldPricingCategory] = "Standard"
-	r[fieldPricingQuantity], r[fieldPricingUnit] = formatFixed(quantity, quantityScale), unit
-	r[fieldSkuID], r[fieldSkuPriceID] = sku, sku // FOCUS requires the latter to survive a change of price or currency.
+	r[fieldPricingQuantity] = formatFixed(quantity, quantityScale)
+	r[fieldPricingUnit] = unit
+	// FOCUS requires the latter to survive a change of price or currency.
+	r[fieldSkuID] = sku
+	r[fieldSkuPriceID] = sku
 }
 
 // discountNote names the discount in the description, because FOCUS has no column for it.
@@ -95,8 +102,10 @@ func (d *Dataset) Adjustment(a *Adjustment) Row {
 	switch kind := statement.Kind(a.Kind); {
 	case kind == statement.Shortfall, kind == statement.Terms && a.Amount > 0:
 		// Usage needs a price, so the amount is that of one unit. Nothing is consumed.
-		r[fieldCategory], r[fieldSkuMeter] = "Usage", cmp.Or(string(a.Meter.Meter()), a.Kind)
-		r[fieldConsumedQuantity], r[fieldConsumedUnit] = formatFixed(new(big.Int), quantityScale), "Units"
+		r[fieldCategory] = "Usage"
+		r[fieldSkuMeter] = cmp.Or(string(a.Meter.Meter()), a.Kind)
+		r[fieldConsumedQuantity] = formatFixed(new(big.Int), quantityScale)
+		r[fieldConsumedUnit] = "Units"
 		quantity := new(big.Int).Mul(oneUnit, big.NewInt(int64(cmp.Compare(a.Amount, 0))))
 		r.setPrices(strings.TrimSuffix(a.Kind+"/"+string(a.Meter), "/"), quantity, "Units", magnitude(a.Amount), magnitude(a.Amount+a.reduction))
 	case kind == statement.Credit, kind.Contractual():
@@ -112,7 +121,8 @@ func (d *Dataset) Adjustment(a *Adjustment) Row {
 // a line on a monthly statement.
 func (d *Dataset) Rounding(e *Entry) Row {
 	r := d.unpricedRow(e, "rounding")
-	r[fieldClass], r[fieldTags] = "", ""
+	r[fieldClass] = ""
+	r[fieldTags] = ""
 	return r
 }
 
@@ -121,24 +131,32 @@ func (d *Dataset) unpricedRow(e *Entry, description string) Row {
 	r[fieldCategory] = "Adjustment"
 	r[fieldDescription] = description
 	r[fieldFrequency] = "One-Time"
-	r[fieldListCost], r[fieldContractedCost] = formatProduct(oneUnit, e.Amount), formatProduct(oneUnit, e.Amount+e.reduction)
+	r[fieldListCost] = formatProduct(oneUnit, e.Amount)
+	r[fieldContractedCost] = formatProduct(oneUnit, e.Amount+e.reduction)
 	return r
 }
 
 func (d *Dataset) row(e *Entry) Row {
-	r, s := d.shared, e.Subscription
+	r := d.shared
+	s := e.Subscription
 	d.setAccounts(&r, e)
 	r[fieldServiceName] = "Contract"
 	if s.UID != "" {
-		r[fieldUID], r[fieldResourceName], r[fieldResourceType] = s.UID, s.Namespace+"/"+s.Name, "Subscription"
+		r[fieldUID] = s.UID
+		r[fieldResourceName] = s.Namespace + "/" + s.Name
+		r[fieldResourceType] = "Subscription"
 		r[fieldServiceName] = s.Offering
 	}
-	r[fieldTags], r[fieldRootID], r[fieldTenant] = s.Tags, s.RootID, s.Tenant
-	r[fieldChargeStart], r[fieldChargeEnd] = formatTime(e.Start), formatTime(e.End)
+	r[fieldTags] = s.Tags
+	r[fieldRootID] = s.RootID
+	r[fieldTenant] = s.Tenant
+	r[fieldChargeStart] = formatTime(e.Start)
+	r[fieldChargeEnd] = formatTime(e.End)
 	if e.Start.Before(d.month) {
 		r[fieldClass] = "Correction"
 	}
-	r[fieldCost], r[fieldCurrency] = formatMicros(e.Amount+e.reduction), e.Currency
+	r[fieldCost] = formatMicros(e.Amount + e.reduction)
+	r[fieldCurrency] = e.Currency
 	r[fieldInvoiceID] = e.Statement
 	if e.Statement != "" { // FOCUS requires an ID with every invoice. Lines start at 1, so 0 stands for free usage.
 		r[fieldInvoiceLine] = strconv.Itoa(e.Line)
@@ -149,19 +167,27 @@ func (d *Dataset) row(e *Entry) Row {
 // setAccounts sets the addressee of the statement as the billing account, and the level below
 // it as the sub-account.
 func (d *Dataset) setAccounts(r *Row, e *Entry) {
-	s, a := e.Subscription, e.Account
+	s := e.Subscription
+	a := e.Account
 	if a == nil {
-		r[fieldAccountID], r[fieldAccountName], r[fieldAccountType] = d.cluster+"/"+s.Namespace, s.Namespace, "Namespace"
+		r[fieldAccountID] = d.cluster + "/" + s.Namespace
+		r[fieldAccountName] = s.Namespace
+		r[fieldAccountType] = "Namespace"
 		if s.NamespaceUID != "" {
 			r[fieldAccountID] += "/" + s.NamespaceUID
 		}
-		r[fieldSubAccountID], r[fieldSubAccountName], r[fieldSubAccountType] = s.UID, s.Name, "Subscription"
+		r[fieldSubAccountID] = s.UID
+		r[fieldSubAccountName] = s.Name
+		r[fieldSubAccountType] = "Subscription"
 		return
 	}
 	r[fieldAccountID] = d.cluster + "/billingaccounts/" + a.Name + "/" + a.UID
-	r[fieldAccountName], r[fieldAccountType] = cmp.Or(strings.TrimSpace(a.Customer), a.Name), "BillingAccount"
+	r[fieldAccountName] = cmp.Or(strings.TrimSpace(a.Customer), a.Name)
+	r[fieldAccountType] = "BillingAccount"
 	if s.UID != "" {
-		r[fieldSubAccountID], r[fieldSubAccountName], r[fieldSubAccountType] = d.cluster+"/"+s.Namespace, s.Namespace, "Namespace"
+		r[fieldSubAccountID] = d.cluster + "/" + s.Namespace
+		r[fieldSubAccountName] = s.Namespace
+		r[fieldSubAccountType] = "Namespace"
 	}
 }
 

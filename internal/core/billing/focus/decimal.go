@@ -27,7 +27,8 @@ func formatProduct(quantity *big.Int, price money.Micros) string {
 
 // formatFixed returns n / 10^scale with exactly scale decimal places.
 func formatFixed(n *big.Int, scale int) string {
-	digits, text := make([]byte, 0, 48), make([]byte, 0, 48)
+	digits := make([]byte, 0, 48)
+	text := make([]byte, 0, 48)
 	if n.IsInt64() {
 		digits = strconv.AppendInt(digits, n.Int64(), 10) // Does not allocate.
 	} else {

@@ -36,7 +36,8 @@ func (e *Entries) ApplyDiscounts(term func(*Entry) *contract.Discount) {
 
 		id string
 	}
-	months, bookings := map[discountKey]*discountGroup{}, map[bookingKey]*discountGroup{}
+	months := map[discountKey]*discountGroup{}
+	bookings := map[bookingKey]*discountGroup{}
 	for i := range e.Charges {
 		if c := &e.Charges[i].Entry; c.Account != nil {
 			groupOf(months, c.discountKey(), term(c)).add(c, nil)
@@ -90,7 +91,8 @@ func (g *discountGroup) apply() bool {
 		return false
 	}
 	factor := new(big.Rat).Quo(g.term.Percent.Rat(), big.NewRat(-100, 1))
-	shares, largest := make([]money.Micros, len(g.reduced)), 0
+	shares := make([]money.Micros, len(g.reduced))
+	largest := 0
 	var total, before big.Int
 	for i, e := range g.reduced { // Rounding running totals keeps the errors from adding up.
 		total.Add(&total, big.NewInt(int64(e.Amount)))
@@ -112,7 +114,8 @@ func (g *discountGroup) apply() bool {
 	}
 	shares[largest] += money.Micros(rest.Int64())
 	for i, e := range g.reduced {
-		e.discount, e.reduction = g.term, shares[i]
+		e.discount = g.term
+		e.reduction = shares[i]
 	}
 	for _, a := range g.booked {
 		a.Amount = 0

@@ -38,7 +38,8 @@ func (d *Dataset) Rows(e Entries) iter.Seq[*Row] {
 		start time.Time
 		index int
 	}
-	firstAdjustment, firstRounding := len(e.Charges), len(e.Charges)+len(e.Adjustments)
+	firstAdjustment := len(e.Charges)
+	firstRounding := len(e.Charges) + len(e.Adjustments)
 	order := make([]position, 0, firstRounding+len(e.Roundings))
 	for i := range e.Charges {
 		order = append(order, position{e.Charges[i].Start, len(order)})

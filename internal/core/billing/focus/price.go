@@ -25,9 +25,11 @@ type Block struct {
 // to 12 significant digits. stored is the price of one unit in micros, truncated like a
 // quantity. monthHours is zero unless the rate is per month. It can return money.ErrOverflow.
 func BlockPrice(stored *big.Rat, monthHours int64) (Block, money.Micros, error) {
-	hours, ten := max(monthHours, 1), big.NewRat(10, 1)
+	hours := max(monthHours, 1)
+	ten := big.NewRat(10, 1)
 	// The price before the truncation is in [low, low+width).
-	low, width := new(big.Rat).Mul(stored, big.NewRat(hours, 1)), new(big.Rat).SetFrac(big.NewInt(hours), oneUnit)
+	low := new(big.Rat).Mul(stored, big.NewRat(hours, 1))
+	width := new(big.Rat).SetFrac(big.NewInt(hours), oneUnit)
 	for b := (Block{MonthHours: monthHours}); ; b.Zeros++ {
 		price, err := money.Floor(low)
 		rest := new(big.Rat).Sub(low, big.NewRat(int64(price), 1))

@@ -134,7 +134,8 @@ func (s Subscription) extrapolate(sums map[Source]bill.Micros, earliest time.Tim
 	)
 	for i, source := range sources {
 		if i > 0 && source.Currency != sources[i-1].Currency {
-			running, projected = big.Int{}, 0
+			running = big.Int{}
+			projected = 0
 		}
 		for _, span := range spans {
 			running.Add(&running, money.Micros(sums[source]).Times(hours(span)))
@@ -142,7 +143,8 @@ func (s Subscription) extrapolate(sums map[Source]bill.Micros, earliest time.Tim
 			if err != nil {
 				return nil, err
 			}
-			entries, projected = append(entries, s.entry(source, span, total-projected)), total
+			entries = append(entries, s.entry(source, span, total-projected))
+			projected = total
 		}
 	}
 	return entries, nil

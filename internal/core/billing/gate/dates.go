@@ -31,7 +31,8 @@ func (in Input) TimelineMember() timeline.Member {
 		m.Orphan = s.Orphaned || err != nil || policy == Orphan
 	}
 	terms, err := in.terms()
-	m.Requires, m.Waiting = terms.Requires, m.Waiting && err == nil
+	m.Requires = terms.Requires
+	m.Waiting = m.Waiting && err == nil
 	if s.ActivatedAt != nil {
 		m.ActivatedAt = s.ActivatedAt.UTC()
 	}
@@ -143,6 +144,7 @@ func (in Input) endDateVerdict() Verdict {
 func (in Input) deactivate(d *Decision, now time.Time) {
 	d.DeactivatedAt = in.Self.endAt(now)
 	if end := in.dueEnd(); in.Self.Active() && !end.IsZero() {
-		d.DeactivatedAt, d.Dated = latest(end, in.Self.ActivatedAt, in.Self.Bounds.FinalBefore), true
+		d.DeactivatedAt = latest(end, in.Self.ActivatedAt, in.Self.Bounds.FinalBefore)
+		d.Dated = true
 	}
 }

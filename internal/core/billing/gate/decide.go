@@ -114,14 +114,19 @@ func decidePending(in Input, now time.Time) Decision {
 	verdict, err := Activation.First(in)
 	d := Decision{Root: rootToRecord(in), OfferingUID: in.offeringUID()}
 	if !verdict.Passes() && !startedMeanwhile(in) {
-		d.Kind, d.Reason, d.Message, d.Retry = Blocked, verdict.Reason, verdict.Message, err
+		d.Kind = Blocked
+		d.Reason = verdict.Reason
+		d.Message = verdict.Message
+		d.Retry = err
 		d.Cycle = parentCycle(in, verdict)
 		if awaitsStart(in, err) {
 			d.Message += "; " + startsAt + in.Self.StartsAt.Format(time.RFC3339)
 		}
 		return d
 	}
-	d.Kind, d.Reason, d.ActivatedAt = Billed, ActivationSucceeded, cmp.Or(in.dueStart(), in.Self.startAt(now))
+	d.Kind = Billed
+	d.Reason = ActivationSucceeded
+	d.ActivatedAt = cmp.Or(in.dueStart(), in.Self.startAt(now))
 	if in.overrideDenied() {
 		d.Message = overrideDeniedMessage
 	}
@@ -131,7 +136,9 @@ func decidePending(in Input, now time.Time) Decision {
 	d.Root = rootToRecord(in)
 	if !in.dueEnd().IsZero() {
 		end := in.endDateVerdict()
-		d.Kind, d.Reason, d.Message = Deactivated, end.Reason, end.Message
+		d.Kind = Deactivated
+		d.Reason = end.Reason
+		d.Message = end.Message
 		in.deactivate(&d, now)
 	}
 	return d
@@ -149,19 +156,24 @@ func decideActive(in Input, now time.Time) Decision {
 		if !in.dueEnd().IsZero() {
 			end = in.endDateVerdict()
 		}
-		d.Kind, d.Reason, d.Message = Deactivated, end.Reason, end.Message
+		d.Kind = Deactivated
+		d.Reason = end.Reason
+		d.Message = end.Message
 		in.deactivate(&d, now)
 		return d
 	}
 	d.Retry = cmp.Or(readErr, in.TimelineErr)
 	if _, err := in.root(); err != nil {
-		d.RootErr, d.Retry = err, err
+		d.RootErr = err
+		d.Retry = err
 	}
 
 	verdict, err := Activation.First(in)
 	if !verdict.Passes() {
 		verdict = in.duringRestore(verdict)
-		d.Kind, d.Reason, d.Message = Blocked, verdict.Reason, verdict.Message
+		d.Kind = Blocked
+		d.Reason = verdict.Reason
+		d.Message = verdict.Message
 		d.Cycle = parentCycle(in, verdict)
 		if err != nil {
 			d.Retry = err
@@ -169,9 +181,11 @@ func decideActive(in Input, now time.Time) Decision {
 		return d
 	}
 
-	d.Kind, d.Reason = Billed, ActivationSucceeded
+	d.Kind = Billed
+	d.Reason = ActivationSucceeded
 	if orphan, err := orphaned(in); err == nil && orphan {
-		d.Reason, d.Message = Orphaned, "parent subscription "+in.Self.Parent.String()+" has ended; the subscription stays active under the Orphan policy"
+		d.Reason = Orphaned
+		d.Message = "parent subscription " + in.Self.Parent.String() + " has ended; the subscription stays active under the Orphan policy"
 	}
 	if d.Replaced {
 		d.Message = replacedMessage

@@ -28,7 +28,8 @@ type Prices struct {
 func NewCosts(reported map[meter.Name]decimal.Decimal) (Costs, error) {
 	costs := Costs{}
 	for _, m := range slices.SortedFunc(maps.Keys(reported), meter.Compare) {
-		if costs[m] = 0; reported[m].Sign() < 0 {
+		costs[m] = 0
+		if reported[m].Sign() < 0 {
 			continue
 		}
 		amount, err := money.Floor(new(big.Rat).Mul(reported[m].Rat(), big.NewRat(money.PerUnit, 1)))
@@ -52,7 +53,8 @@ func (c Costs) Reprice(used Prices, due charge.Rates) (Costs, Prices) {
 		}
 		exact := big.NewRat(int64(due[m]), int64(from))
 		if amount, err := money.Floor(exact.Mul(exact, big.NewRat(int64(c[m]), 1))); err == nil && amount <= charge.DefaultMaxAmount {
-			costs[m], used.Rates[m] = amount, due[m]
+			costs[m] = amount
+			used.Rates[m] = due[m]
 		}
 	}
 	return costs, used

@@ -124,7 +124,8 @@ func (d *Division) Pools() ([]Pool, error) {
 		for currency, cost := range h.costs {
 			i := slices.IndexFunc(pools, func(p Pool) bool { return p.Meter == h.Meter && p.Currency == currency })
 			if i < 0 {
-				i, pools = len(pools), append(pools, Pool{Meter: h.Meter, Currency: currency, Measured: new(big.Rat), Billed: new(big.Rat)})
+				i = len(pools)
+				pools = append(pools, Pool{Meter: h.Meter, Currency: currency, Measured: new(big.Rat), Billed: new(big.Rat)})
 			}
 			p := &pools[i]
 			p.Measured.Add(p.Measured, new(big.Rat).SetFrac(h.Measured, unit))

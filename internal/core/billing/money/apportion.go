@@ -17,11 +17,16 @@ func Apportion(amount Micros, weights []*big.Int) []Micros {
 	if total.Sign() == 0 {
 		return nil
 	}
-	parts, remainders, order := make([]Micros, len(weights)), make([]big.Int, len(weights)), make([]int, len(weights))
-	whole, missing := big.NewInt(int64(amount)), amount
+	parts := make([]Micros, len(weights))
+	remainders := make([]big.Int, len(weights))
+	order := make([]int, len(weights))
+	whole := big.NewInt(int64(amount))
+	missing := amount
 	for i, w := range weights {
 		share.QuoRem(share.Mul(whole, w), &total, &remainders[i])
-		parts[i], order[i] = Micros(share.Int64()), i // No share exceeds the amount.
+		// No share exceeds the amount.
+		parts[i] = Micros(share.Int64())
+		order[i] = i
 		missing -= parts[i]
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return remainders[b].CmpAbs(&remainders[a]) })

@@ -70,7 +70,8 @@ type walk struct {
 // cycle returns the path from the start of the walk to the first repeated
 // Offering, or nil.
 func (w *walk) cycle(o Offering) ([]ref.Key, error) {
-	w.path, w.onPath[o.Key] = append(w.path, o.Key), true
+	w.path = append(w.path, o.Key)
+	w.onPath[o.Key] = true
 	for _, r := range o.Requires {
 		if w.onPath[r] {
 			return append(w.path, r), nil
@@ -91,7 +92,8 @@ func (w *walk) cycle(o Offering) ([]ref.Key, error) {
 		}
 		w.explored[r] = true
 	}
-	w.path, w.onPath[o.Key] = w.path[:len(w.path)-1], false
+	w.path = w.path[:len(w.path)-1]
+	w.onPath[o.Key] = false
 	return nil, nil
 }
 

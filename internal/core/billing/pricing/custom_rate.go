@@ -23,14 +23,16 @@ type CustomRates []CustomRate
 
 // Lookup returns the rate of a source, or false if it is unrated.
 func (rates CustomRates) Lookup(source meter.Name) (rate CustomRate, rated bool) {
-	name, class := source.Meter(), source.Class()
+	name := source.Meter()
+	class := source.Class()
 	for _, r := range rates {
 		switch {
 		case r.Meter != name:
 		case r.Class == class:
 			return r, true
 		case r.Class == "":
-			rate, rated = r, true
+			rate = r
+			rated = true
 		}
 	}
 	return rate, rated

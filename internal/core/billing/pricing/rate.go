@@ -55,7 +55,8 @@ func ParseRate(text string) (Rate, error) {
 
 	var rest string
 	if len(fraction) > fractionDigits {
-		fraction, rest = fraction[:fractionDigits], fraction[fractionDigits:]
+		rest = fraction[fractionDigits:]
+		fraction = fraction[:fractionDigits]
 	}
 	digits := strings.TrimLeft(whole+fraction+strings.Repeat("0", fractionDigits-len(fraction)), "0")
 

@@ -83,7 +83,8 @@ func (b PriceBook) changes() []Change {
 }
 
 func (b PriceBook) apply(t time.Time) PriceBook {
-	rates, custom := Rates{}, map[meter.Name]ListedRate{}
+	rates := Rates{}
+	custom := map[meter.Name]ListedRate{}
 	for _, c := range append([]Change{{From: t, Rates: b.Rates, Custom: b.Custom}}, b.changes()...) {
 		if c.From.After(t) {
 			break
@@ -95,7 +96,9 @@ func (b PriceBook) apply(t time.Time) PriceBook {
 			custom[r.Meter.WithClass(r.Class)] = r
 		}
 	}
-	b.Rates, b.Custom, b.Scheduled = rates, nil, nil
+	b.Rates = rates
+	b.Custom = nil
+	b.Scheduled = nil
 	for _, source := range slices.Sorted(maps.Keys(custom)) {
 		b.Custom = append(b.Custom, custom[source])
 	}
@@ -106,7 +109,8 @@ func (b PriceBook) apply(t time.Time) PriceBook {
 func (b PriceBook) checkSchedule() (notes []string, err error) {
 	seen := map[int64]int{}
 	for i, c := range b.Scheduled {
-		path, from := fmt.Sprintf("scheduled[%d]", i), c.From.UTC().Format(time.RFC3339Nano)
+		path := fmt.Sprintf("scheduled[%d]", i)
+		from := c.From.UTC().Format(time.RFC3339Nano)
 		if !c.From.Equal(c.From.Truncate(time.Hour)) || c.From.Unix() < 0 {
 			return nil, fmt.Errorf("%s.from (%s) must be a full UTC hour, such as 2027-06-01T00:00:00Z", path, from)
 		}

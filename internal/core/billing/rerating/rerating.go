@@ -223,7 +223,8 @@ func (s Stack) Terms(hour time.Time, sources []meter.Name, offering string, stor
 			from = s.termsOf(hour, source, offering, stored)
 		}
 		if source == meter.Subscription {
-			terms.Fee, terms.FeeCurrency = from.Fee, from.FeeCurrency
+			terms.Fee = from.Fee
+			terms.FeeCurrency = from.FeeCurrency
 			if from.Fee != nil && from.FeeCurrency == "" && slices.Contains(sources, source) {
 				terms.FeeCurrency = s.feeCurrency(hour, offering)
 			}

@@ -67,7 +67,8 @@ func (c *Checker) Admit(s *Series, from int64) (Key, error) {
 		return Key{}, fmt.Errorf("label %s of series %s must have at most %d characters and no control characters; replace it or choose another classLabel",
 			c.classLabel, s.Labels, meter.MaxClassRunes)
 	}
-	if c.classes[k.Class] = struct{}{}; len(c.classes) > meter.MaxClasses {
+	c.classes[k.Class] = struct{}{}
+	if len(c.classes) > meter.MaxClasses {
 		return Key{}, fmt.Errorf("%w: label %s has more than %d values; choose a classLabel with fewer, or narrow the query", ErrLimit, c.classLabel, meter.MaxClasses)
 	}
 	return k, nil

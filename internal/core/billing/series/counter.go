@@ -105,7 +105,8 @@ func (c *Counters) Add(s *Series) error {
 				return err
 			}
 		}
-		c.byID[id], c.all = one, append(c.all, one)
+		c.byID[id] = one
+		c.all = append(c.all, one)
 	}
 	if len(one.parts) >= maxCopies {
 		return fmt.Errorf("%w: series %s has more than %d copies; remove the labels that tell counters apart from ignoreLabels", ErrLimit, labels, maxCopies)
@@ -122,8 +123,10 @@ func (c *Counters) identify(ls Labels) (digest, Labels) {
 // addPart stores the samples that can affect a minute's sum: the first, the last of each
 // minute, and those around a reset.
 func (c *Counters) addPart(one *counter, s *Series) error {
-	all, kept := s.Samples, c.scratch.samples[:0]
-	one.first, one.last = min(one.first, all[0].At), max(one.last, all[len(all)-1].At)
+	all := s.Samples
+	kept := c.scratch.samples[:0]
+	one.first = min(one.first, all[0].At)
+	one.last = max(one.last, all[len(all)-1].At)
 	fell := true
 	for i, sample := range all {
 		falls := i+1 == len(all) || all[i+1].Value.Cmp(sample.Value) < 0
@@ -218,7 +221,8 @@ func (c *Counters) Rows(yield func(*Row) error) (Summary, error) {
 			return fmt.Errorf("cannot read the samples of %s again: %w", one.key, err)
 		}
 		if one.carried {
-			row.Carried, row.Minutes[0] = row.Carried.Add(samples[0].Value), row.Minutes[0].Add(samples[0].Value)
+			row.Carried = row.Carried.Add(samples[0].Value)
+			row.Minutes[0] = row.Minutes[0].Add(samples[0].Value)
 			return nil
 		}
 		w := walk{counter: one, start: c.start}

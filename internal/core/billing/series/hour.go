@@ -69,7 +69,8 @@ func (f *Finding) Add(other Finding) {
 	if f.Series == 0 {
 		f.Example = other.Example
 	}
-	f.Amount, f.Series = f.Amount.Add(other.Amount), f.Series+other.Series
+	f.Amount = f.Amount.Add(other.Amount)
+	f.Series = f.Series + other.Series
 }
 
 // String names the workload, as in shop/web-1.
@@ -132,7 +133,8 @@ func rows[T any](t *table, items []T, key func(T) *Key, add func(T, *Row) error,
 			if row.Total.Cmp(maxTotal) >= 0 {
 				return Summary{}, fmt.Errorf("the usage of %s has more than %d digits; divide it in the query", row.Key, decimal.MaxDigits-1)
 			}
-			t.summary.Rows, t.summary.Total = t.summary.Rows+1, t.summary.Total.Add(row.Total)
+			t.summary.Rows = t.summary.Rows + 1
+			t.summary.Total = t.summary.Total.Add(row.Total)
 			if err := yield(&row); err != nil {
 				return Summary{}, err
 			}

@@ -37,7 +37,8 @@ type matcher struct{ label, operator, value string }
 // error is [ErrNotSelector].
 func ParseSelector(query string) (Selector, error) {
 	start := selectorStart.FindStringSubmatch(query)
-	s, rest := Selector{name: start[1]}, query[len(start[0]):]
+	s := Selector{name: start[1]}
+	rest := query[len(start[0]):]
 	if start[2] == "" {
 		if s.name == "" || rest != "" {
 			return Selector{}, ErrNotSelector
@@ -50,7 +51,8 @@ func ParseSelector(query string) (Selector, error) {
 			break
 		}
 		s.matchers = append(s.matchers, matcher{m[1], m[2], m[3]})
-		rest, more = rest[len(m[0]):], m[4] != ""
+		rest = rest[len(m[0]):]
+		more = m[4] != ""
 	}
 	if !selectorEnd.MatchString(rest) {
 		return Selector{}, ErrNotSelector

@@ -44,7 +44,8 @@ func (c *Counters) AddStart(s *Series) error {
 		return fmt.Errorf("%w: it returns more than %d series; narrow it", ErrLimit, MaxStarts)
 	}
 	if c.byLabels == nil {
-		c.byLabels, c.known = map[digest]*starts{}, map[uint64]bool{}
+		c.byLabels = map[digest]*starts{}
+		c.known = map[uint64]bool{}
 	}
 	id, labels := c.identify(slices.DeleteFunc(s.Labels, func(l Label) bool { return l.Name == NameLabel }))
 	if shape := shapeOf(labels); !c.known[shape] {
@@ -53,7 +54,8 @@ func (c *Counters) AddStart(s *Series) error {
 			names[i] = l.Name
 		}
 		at, _ := slices.BinarySearchFunc(c.shapes, len(names), func(other []string, n int) int { return cmp.Compare(n, len(other)) })
-		c.known[shape], c.shapes = true, slices.Insert(c.shapes, at, names)
+		c.known[shape] = true
+		c.shapes = slices.Insert(c.shapes, at, names)
 	}
 
 	known := c.byLabels[id]
@@ -79,7 +81,8 @@ func (t *startTimes) match(ls Labels) *starts {
 		var id digest
 		for _, l := range ls {
 			if len(names) > 0 && names[0] == l.Name {
-				id, names = id.with(l), names[1:]
+				id = id.with(l)
+				names = names[1:]
 			}
 		}
 		if found := t.byLabels[id]; found != nil && len(names) == 0 {

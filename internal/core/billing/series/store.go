@@ -78,7 +78,8 @@ func (s *store) labels(at span) (Labels, error) {
 	data, err := s.read(at)
 	next := func() (text string) {
 		size, n := binary.Varint(data)
-		text, data = string(data[n:][:size]), data[n:][size:]
+		text = string(data[n:][:size])
+		data = data[n:][size:]
 		return text
 	}
 	var ls Labels

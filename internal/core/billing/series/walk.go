@@ -76,7 +76,9 @@ func (w *walk) step(s Sample, own copyState) bool {
 		w.below = s.Value
 		return true
 	}
-	w.level, w.levelAt, w.below = s.Value, s.At, decimal.Decimal{}
+	w.level = s.Value
+	w.levelAt = s.At
+	w.below = decimal.Decimal{}
 	return true
 }
 
@@ -101,7 +103,10 @@ func (w *walk) reset(s Sample) {
 	w.begin(s.At)
 }
 
-func (w *walk) begin(at int64) { w.epoch, w.epochAt = w.epoch+1, at }
+func (w *walk) begin(at int64) {
+	w.epoch = w.epoch + 1
+	w.epochAt = at
+}
 
 func (w *walk) count(at int64, amount decimal.Decimal) {
 	if at >= w.start {
@@ -133,7 +138,8 @@ func (p *profile) copied(other *profile) decimal.Decimal {
 	var sum, otherSum decimal.Decimal
 	busy := 0
 	for i, increase := range &p.minutes {
-		sum, otherSum = sum.Add(increase), otherSum.Add(other.minutes[i])
+		sum = sum.Add(increase)
+		otherSum = otherSum.Add(other.minutes[i])
 		busy += increase.Sign()
 	}
 	step := slices.MaxFunc(p.minutes[:], decimal.Decimal.Cmp)

@@ -129,9 +129,11 @@ func (c *Contract) applyTerms() (due []Line, pools []Pool, err error) {
 		case !t.Monthly.PerAccount():
 			key.uid = l.UID
 		case c.Members[l.UID] != "":
-			key.offering, key.account = t.Offering, c.Members[l.UID]
+			key.offering = t.Offering
+			key.account = c.Members[l.UID]
 		default:
-			key.offering, key.namespace = t.Offering, t.Namespace
+			key.offering = t.Offering
+			key.namespace = t.Namespace
 		}
 		if members[key] == nil {
 			keys = append(keys, key)
@@ -139,7 +141,8 @@ func (c *Contract) applyTerms() (due []Line, pools []Pool, err error) {
 		members[key] = append(members[key], l)
 	}
 	for _, key := range keys {
-		pool, lines := Pool{AccountUID: key.account, Meter: key.source, Currency: key.currency, Terms: key.terms}, members[key]
+		pool := Pool{AccountUID: key.account, Meter: key.source, Currency: key.currency, Terms: key.terms}
+		lines := members[key]
 		for _, l := range lines {
 			pool.Quantity = pool.Quantity.Add(l.Quantity)
 			if pool.Charged, err = money.Sum(pool.Charged, l.Amount); err != nil {
@@ -150,12 +153,14 @@ func (c *Contract) applyTerms() (due []Line, pools []Pool, err error) {
 		if pool.Quantity.Sign() <= 0 {
 			continue
 		}
-		pool.Weighing, pool.UIDs = key.terms.Weigh(pool.Quantity), slices.Compact(slices.Sorted(slices.Values(pool.UIDs)))
+		pool.Weighing = key.terms.Weigh(pool.Quantity)
+		pool.UIDs = slices.Compact(slices.Sorted(slices.Values(pool.UIDs)))
 		factor := new(big.Rat).Quo(pool.Weighted.Sub(pool.Quantity).Rat(), pool.Quantity.Rat())
 		if lines, err = apportion(lines, Line{Kind: statement.Terms, AccountUID: key.account}, factor); err != nil {
 			return nil, nil, err
 		}
-		due, pools = append(due, lines...), append(pools, pool)
+		due = append(due, lines...)
+		pools = append(pools, pool)
 	}
 	return due, pools, nil
 }
@@ -165,7 +170,12 @@ func (c *Contract) applyTerms() (due []Line, pools []Pool, err error) {
 // meter by meter, so neither the sum nor a meter's part depends on how Subscriptions split the amount.
 func apportion(lines []Line, like Line, factor *big.Rat) ([]Line, error) {
 	for i, l := range lines {
-		like.UID, like.VersionID, like.Period, like.Meter, like.Currency, like.Amount = l.UID, l.VersionID, l.Period, l.Meter, l.Currency, l.Amount
+		like.UID = l.UID
+		like.VersionID = l.VersionID
+		like.Period = l.Period
+		like.Meter = l.Meter
+		like.Currency = l.Currency
+		like.Amount = l.Amount
 		lines[i] = like
 	}
 	parts, err := Difference(lines, nil)
@@ -177,7 +187,9 @@ func apportion(lines []Line, like Line, factor *big.Rat) ([]Line, error) {
 	for i := range parts {
 		total.Add(&total, big.NewInt(int64(parts[i].Amount)))
 		after, overflow := money.FloorDiv(scaled.Mul(&total, factor.Num()), factor.Denom())
-		parts[i].Amount, before, err = after-before, after, errors.Join(err, overflow)
+		parts[i].Amount = after - before
+		before = after
+		err = errors.Join(err, overflow)
 	}
 	return slices.DeleteFunc(parts, func(l Line) bool { return l.Amount == 0 }), err
 }
@@ -249,7 +261,8 @@ func (a accountMonth) discounts(owed []Line) (due []Line, err error) {
 		d := &a.Discounts[i]
 		factor := new(big.Rat).Quo(d.Percent.Rat(), big.NewRat(-100, 1))
 		lines, overflow := apportion(reduced[d], Line{Kind: statement.Discount, AccountUID: a.UID, TermID: d.ID}, factor)
-		due, err = append(due, lines...), cmp.Or(err, overflow)
+		due = append(due, lines...)
+		err = cmp.Or(err, overflow)
 	}
 	return due, err
 }
@@ -276,7 +289,8 @@ func (a accountMonth) finish(owed []Line, currency string, minimum *contract.Min
 		}
 		if total < least {
 			add(statement.Shortfall, "", least-total)
-			byMeter[""], total = byMeter[""]+least-total, least
+			byMeter[""] = byMeter[""] + least - total
+			total = least
 		}
 	}
 	credits := slices.DeleteFunc(slices.Clone(a.Credits), func(c contract.Credit) bool { return c.Currency != currency })

@@ -42,7 +42,8 @@ func (r ContractResult) Explain() Explanation {
 	for _, l := range r.Due {
 		key := stepKey{kind: l.Kind, payer: l.AccountUID, termID: l.TermID, currency: l.Currency}
 		if l.Kind == statement.Terms {
-			key.payer, key.source = l.UID, l.Meter
+			key.payer = l.UID
+			key.source = l.Meter
 		}
 		e.due[key] += l.Amount
 		if l.Kind == statement.Discount {
@@ -67,7 +68,8 @@ func (r ContractResult) Explain() Explanation {
 func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown func(*Pool) bool) statement.LineDetails {
 	key := stepKey{kind: l.Kind, payer: s.AccountUID, termID: l.TermID, currency: s.Currency}
 	if l.Kind == statement.Terms {
-		key.payer, key.source = l.UID, l.Source()
+		key.payer = l.UID
+		key.source = l.Source()
 	}
 	d := statement.LineDetails{OtherLines: otherLines(s, l)}
 	d.Earlier = bill.Micros(e.due[key]) - l.Exact - d.OtherLines
@@ -77,10 +79,13 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 	case pool != nil && (len(pool.UIDs) == 1 || shown(pool)):
 		d.Terms = pool.details()
 	case l.Kind == statement.Discount && discount >= 0:
-		d.Percent, d.Meters, d.Base = account.Discounts[discount].Percent, account.Discounts[discount].Meters, bill.Micros(e.bases[key])
+		d.Percent = account.Discounts[discount].Percent
+		d.Meters = account.Discounts[discount].Meters
+		d.Base = bill.Micros(e.bases[key])
 	case l.Kind == statement.Shortfall && account.Minimum != nil:
 		minimum, _ := account.Minimum.Micros() // Settle has checked it.
-		d.Minimum, d.Base = bill.Micros(minimum), bill.Micros(e.bases[key])
+		d.Minimum = bill.Micros(minimum)
+		d.Base = bill.Micros(e.bases[key])
 	}
 	return d
 }

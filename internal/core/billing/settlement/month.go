@@ -106,7 +106,8 @@ func (m *Month) shareIdle() ([]Line, IdleTotals, error) {
 // shares divides the month hour by hour, with or without its re-ratings.
 func (s sharing) shares(rerated bool) (lines []Line, totals IdleTotals, err error) {
 	var changes map[chargeKey]*Change
-	if s.rerated = rerated; rerated {
+	s.rerated = rerated
+	if rerated {
 		changes = s.changes()
 	}
 	s.division = idle.NewDivision(changedHours(s.Hours, changes))
@@ -171,10 +172,12 @@ func (s sharing) changes() map[chargeKey]*Change {
 }
 
 func changedHours(stored []idle.Hour, changes map[chargeKey]*Change) []idle.Hour {
-	hours, index := slices.Clone(stored), make(map[chargeKey]*idle.Hour, len(stored))
+	hours := slices.Clone(stored)
+	index := make(map[chargeKey]*idle.Hour, len(stored))
 	for i := range hours {
 		h := &hours[i]
-		h.Billed, h.Unbilled = new(big.Int).Set(h.Billed), new(big.Int).Set(h.Unbilled)
+		h.Billed = new(big.Int).Set(h.Billed)
+		h.Unbilled = new(big.Int).Set(h.Unbilled)
 		index[chargeKey{start: h.Start.Unix(), meter: h.Meter}] = h
 	}
 	for key, c := range changes {

@@ -31,7 +31,9 @@ func byMeter(lines []Line) map[meterKey]map[string]money.Micros {
 // are its hourly shares without and with the re-ratings. An issued share changes by their
 // ratio. Where there is none, as with several currencies, the hourly share replaces it.
 func scaleMonthly(issued, charged, rerated []Line) ([]Line, error) {
-	original, before, after := byMeter(issued), byMeter(charged), byMeter(rerated)
+	original := byMeter(issued)
+	before := byMeter(charged)
+	after := byMeter(rerated)
 	var due []Line
 	for _, l := range issued {
 		if key := (meterKey{l.UID, l.Meter}); maps.Equal(before[key], after[key]) {

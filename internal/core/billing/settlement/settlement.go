@@ -78,13 +78,15 @@ func (t IdleTotals) Shared() bool { return len(t.Pools)+len(t.Missing) > 0 }
 // draw on credits in the order given. The errors are [money.ErrOverflow] and those of the
 // months' Charges.
 func Settle(recorded []Line, months ...Month) (Result, error) {
-	r, drawn := Result{Lines: slices.Clone(recorded)}, map[contract.CreditKey]money.Micros{}
+	r := Result{Lines: slices.Clone(recorded)}
+	drawn := map[contract.CreditKey]money.Micros{}
 	for _, m := range months {
 		lines, totals, err := m.shareIdle()
 		if err != nil {
 			return Result{}, fmt.Errorf("cannot divide the idle cost of %s: %w", m.Period, err)
 		}
-		r.Lines, r.Idle = append(r.Lines, lines...), append(r.Idle, totals)
+		r.Lines = append(r.Lines, lines...)
+		r.Idle = append(r.Idle, totals)
 		if m.Contract == nil {
 			continue
 		}
@@ -95,7 +97,8 @@ func Settle(recorded []Line, months ...Month) (Result, error) {
 		if err != nil {
 			return Result{}, fmt.Errorf("cannot apply the contracts of %s: %w", m.Period, err)
 		}
-		r.Lines, r.Contracts = append(r.Lines, lines...), append(r.Contracts, result)
+		r.Lines = append(r.Lines, lines...)
+		r.Contracts = append(r.Contracts, result)
 	}
 	slices.SortStableFunc(r.Lines, func(a, b Line) int { return cmp.Compare(a.Kind.Step(), b.Kind.Step()) })
 	return r, nil
@@ -107,7 +110,8 @@ func Difference(after, before []Line) ([]Line, error) {
 	all := slices.Concat(after, before)
 	for i := range before {
 		l := &all[len(after)+i]
-		l.Amount, l.Quantity = -l.Amount, decimal.Decimal{}.Sub(l.Quantity)
+		l.Amount = -l.Amount
+		l.Quantity = decimal.Decimal{}.Sub(l.Quantity)
 	}
 	compare := func(a, b Line) int {
 		if order := cmp.Or(strings.Compare(a.Period, b.Period), strings.Compare(a.UID, b.UID)); order != 0 {
@@ -125,7 +129,8 @@ func Difference(after, before []Line) ([]Line, error) {
 			continue
 		}
 		sum := &sums[len(sums)-1]
-		sum.VersionID, sum.Quantity = max(sum.VersionID, l.VersionID), sum.Quantity.Add(l.Quantity)
+		sum.VersionID = max(sum.VersionID, l.VersionID)
+		sum.Quantity = sum.Quantity.Add(l.Quantity)
 		var err error
 		if sum.Amount, err = money.Sum(sum.Amount, l.Amount); err != nil {
 			return nil, err

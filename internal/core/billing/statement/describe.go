@@ -50,7 +50,11 @@ func AsIssued(all []Statement) {
 		s.Steps = nil
 		for j := range s.Lines {
 			l := &s.Lines[j]
-			l.Reason, l.Reverses, l.Description, l.Unit, l.Notes = "", "", "", "", nil
+			l.Reason = ""
+			l.Reverses = ""
+			l.Description = ""
+			l.Unit = ""
+			l.Notes = nil
 		}
 	}
 }
@@ -199,7 +203,8 @@ func (s *Statement) monthlyPriceNotes(l *Line) (notes []string) {
 		if price == nil {
 			continue
 		}
-		subject, month := "The unit price", bill.MonthNamed(l.Period)
+		subject := "The unit price"
+		month := bill.MonthNamed(l.Period)
 		if len(l.Prices) > 1 {
 			subject += " for " + Dates(p.From, p.To)
 		}

@@ -39,9 +39,11 @@ type Balance struct {
 
 // After returns the balance on the statement of a month, given all that was drawn through that statement.
 func (b Balance) After(period string, drawn bill.Micros) Balance {
-	b.Left, b.Expired = max(0, b.Granted-drawn), 0
+	b.Left = max(0, b.Granted-drawn)
+	b.Expired = 0
 	if b.Until != "" && b.Until <= period {
-		b.Left, b.Expired = 0, b.Left
+		b.Expired = b.Left
+		b.Left = 0
 	}
 	return b
 }

@@ -59,13 +59,16 @@ func (s *Statement) Rows(l *Line) []Row {
 	if len(l.Prices) == 0 {
 		return []Row{{Dates: bill.MonthNamed(l.Period).From.Format("Jan 2006"), Amount: Grouped(l.Amount)}}
 	}
-	rows, rest, largest := make([]Row, len(l.Prices)), parseAmount(l.Amount), 0
+	rows := make([]Row, len(l.Prices))
+	rest := parseAmount(l.Amount)
+	largest := 0
 	for i, p := range l.Prices {
 		if p.UnitPrice != nil {
 			p.UnitPrice = new(s.shorten(*p.UnitPrice, p.Quantity, l.monthlyPrice(i) != nil))
 			rows[i].UnitPrice = s.price(*p.UnitPrice)
 		}
-		rows[i].Dates, rows[i].Quantity = Dates(p.From, p.To), s.quantity(p.Quantity, p.UnitPrice)
+		rows[i].Dates = Dates(p.From, p.To)
+		rows[i].Quantity = s.quantity(p.Quantity, p.UnitPrice)
 		if p.Exact > l.Prices[largest].Exact {
 			largest = i
 		}
@@ -132,14 +135,16 @@ func (s *Statement) quantity(q decimal.Decimal, price *decimal.Decimal) string {
 
 // sameAmount reports whether two amounts round alike, or differ by less than a twentieth of the minor unit.
 func (s *Statement) sameAmount(a, b decimal.Decimal) bool {
-	difference, negligible := a.Sub(b).Rat(), big.NewRat(int64(minorUnit(s.decimals())), 20*money.PerUnit)
+	difference := a.Sub(b).Rat()
+	negligible := big.NewRat(int64(minorUnit(s.decimals())), 20*money.PerUnit)
 	return s.format(a.Rat()) == s.format(b.Rat()) || new(big.Rat).Abs(difference).Cmp(negligible) < 0
 }
 
 // Dates returns the days from one time until another, which is excluded, such as 15–31 Jan 2027.
 func Dates(from, to time.Time) string {
 	const layout = "2 Jan 2006"
-	first, last := from.UTC(), to.UTC().Add(-time.Nanosecond)
+	first := from.UTC()
+	last := to.UTC().Add(-time.Nanosecond)
 	switch {
 	case first.Year() != last.Year():
 		return first.Format(layout) + " – " + last.Format(layout)

@@ -28,9 +28,13 @@ func Round(lines []money.Micros, digits int) (Rounded, error) {
 	total := exact/unit + 2*(exact%unit)/unit // In minor units; division truncates toward zero.
 
 	missing := total
-	units, remainders, order := make([]money.Micros, len(lines)), make([]money.Micros, len(lines)), make([]int, len(lines))
+	units := make([]money.Micros, len(lines))
+	remainders := make([]money.Micros, len(lines))
+	order := make([]int, len(lines))
 	for i, line := range lines {
-		units[i], remainders[i], order[i] = line/unit, line%unit, i
+		units[i] = line / unit
+		remainders[i] = line % unit
+		order[i] = i
 		if remainders[i] < 0 {
 			units[i]--
 			remainders[i] += unit

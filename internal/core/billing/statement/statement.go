@@ -237,9 +237,13 @@ func (s *Statement) Recompute() error {
 	if err != nil {
 		return fmt.Errorf("cannot add up the %s statement of %s: %w", s.Currency, s.Addressee(), err)
 	}
-	s.Exact, s.Rounded, s.Total = bill.Micros(rounded.Exact), rounded.Total, Format(rounded.Total, s.Digits)
+	s.Exact = bill.Micros(rounded.Exact)
+	s.Rounded = rounded.Total
+	s.Total = Format(rounded.Total, s.Digits)
 	for i, amount := range rounded.Amounts {
-		s.Lines[i].Position, s.Lines[i].Rounded, s.Lines[i].Amount = i+1, amount, Format(amount, s.Digits)
+		s.Lines[i].Position = i + 1
+		s.Lines[i].Rounded = amount
+		s.Lines[i].Amount = Format(amount, s.Digits)
 	}
 	return nil
 }

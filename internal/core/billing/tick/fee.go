@@ -28,7 +28,8 @@ const maxBilledPeriods = 100_000
 
 // With validates and adds the optional fields proration and billMinPeriods.
 func (t Terms) With(proration string, billMinPeriods bool) (Terms, error) {
-	t.Exact, t.BillMinPeriods = proration == "Exact", billMinPeriods
+	t.Exact = proration == "Exact"
+	t.BillMinPeriods = billMinPeriods
 	if proration != "" && !t.Exact {
 		return Terms{}, fmt.Errorf("cannot use proration %.60q: want Exact, or none", proration)
 	}
@@ -89,7 +90,8 @@ func (t Terms) Apply(active ActivePeriod) Fee {
 		if t.BillMinPeriods {
 			f.end = max(f.end, f.grid.boundary(t.MinPeriods))
 		}
-		if f.snap = f.grid.snap(f.end); !t.Exact {
+		f.snap = f.grid.snap(f.end)
+		if !t.Exact {
 			f.end = f.snap
 		}
 	}
@@ -121,7 +123,8 @@ func (f Fee) MinPeriodsPassed(t time.Time) bool { return f.Ticks(t) >= f.terms.M
 // Accrued returns the fee of the tick in progress at t in proportion to the time that has
 // passed, rounded down, and the boundary at which all of it is due.
 func (f Fee) Accrued(t time.Time) (money.Micros, time.Time, error) {
-	n, start := f.Ticks(t), f.grid.activated
+	n := f.Ticks(t)
+	start := f.grid.activated
 	if n > 0 {
 		start = f.grid.boundary(n)
 	}
@@ -168,9 +171,11 @@ func (f Fee) Amount(start, end time.Time) (money.Micros, error) {
 
 // Due is like [Fee.Amount], but also returns the tick count and proration.
 func (f Fee) Due(start, end time.Time) (Due, error) {
-	from, to := start.Unix(), end.Unix()
+	from := start.Unix()
+	to := end.Unix()
 	if f.ended {
-		from, to = min(from, f.snap), min(to, f.snap)
+		from = min(from, f.snap)
+		to = min(to, f.snap)
 	}
 	if to <= from {
 		return Due{}, nil
@@ -202,10 +207,13 @@ func (f Fee) Due(start, end time.Time) (Due, error) {
 // prorateExactly reduces total to the time paid for in the first and the last tick of (from, to].
 func (f Fee) prorateExactly(due *Due, total *big.Int, from, to int64) {
 	for _, n := range slices.Compact([]int64{f.grid.ticks(from) + 1, f.grid.ticks(to)}) {
-		start, end := f.grid.start(n), f.grid.boundary(n)
-		first, last := max(start, f.grid.activated), end
+		start := f.grid.start(n)
+		end := f.grid.boundary(n)
+		first := max(start, f.grid.activated)
+		last := end
 		if f.ended && f.end < end {
-			last, due.ClosingSeconds = f.end, f.end-first
+			last = f.end
+			due.ClosingSeconds = f.end - first
 		} else if first > start {
 			due.ProratedSeconds = end - first
 		}

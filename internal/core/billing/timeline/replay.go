@@ -60,12 +60,14 @@ func (r *replay) step(t time.Time) {
 	before := r.remains(t.Add(-time.Second))
 	for _, i := range r.family {
 		if r.members[i].EndsAt.Equal(t) && before(i) {
-			r.out[i].End, r.out[i].Cause = t, OwnDate
+			r.out[i].End = t
+			r.out[i].Cause = OwnDate
 		}
 	}
 	for started := r.start(t); r.cascade(t); started = r.start(t) {
 		for _, i := range started {
-			r.out[i].Start, r.out[i].Confirmed = time.Time{}, false
+			r.out[i].Start = time.Time{}
+			r.out[i].Confirmed = false
 		}
 	}
 }
@@ -78,7 +80,8 @@ func (r *replay) start(t time.Time) (started []int) {
 		count = len(started)
 		for _, i := range r.family {
 			if r.due(i, t) && r.supported(i, active) {
-				r.out[i].Start, r.out[i].Confirmed = t, r.supported(i, recorded)
+				r.out[i].Confirmed = r.supported(i, recorded)
+				r.out[i].Start = t
 				started = append(started, i)
 			}
 		}
@@ -99,7 +102,8 @@ func (r *replay) due(i int, t time.Time) bool {
 // cascade ends the members that lose their parent or coverage at t, and reports whether
 // there are any. A loss at another time is not caused by this date.
 func (r *replay) cascade(t time.Time) (ended bool) {
-	before, after := r.remains(t.Add(-time.Second)), r.remains(t)
+	before := r.remains(t.Add(-time.Second))
+	after := r.remains(t)
 	for _, i := range r.family {
 		if !before(i) || !r.out[i].End.IsZero() {
 			continue
@@ -108,9 +112,13 @@ func (r *replay) cascade(t time.Time) (ended bool) {
 		lost := func(o ref.Key) bool { return !r.covered(i, o, after) && r.covered(i, o, before) }
 		switch parent, exists := r.parent(i); {
 		case exists && !m.Orphan && before(parent) && !after(parent):
-			r.out[i].End, r.out[i].Cause, ended = t, ParentEnds, true
+			r.out[i].End = t
+			r.out[i].Cause = ParentEnds
+			ended = true
 		case !m.ActivatedAt.After(t) && slices.ContainsFunc(m.Requires, lost):
-			r.out[i].End, r.out[i].Cause, ended = t, CoverageEnds, true
+			r.out[i].End = t
+			r.out[i].Cause = CoverageEnds
+			ended = true
 		}
 	}
 	return ended
@@ -120,7 +128,8 @@ func (r *replay) cascade(t time.Time) (ended bool) {
 // later. A provider that took over at t may have been replaced and removed since.
 func (r *replay) remains(t time.Time) state {
 	return func(i int) bool {
-		m, o := &r.members[i], &r.out[i]
+		m := &r.members[i]
+		o := &r.out[i]
 		return (!m.ActivatedAt.IsZero() || reached(o.Start, t)) && !reached(m.DeactivatedAt, t) && !reached(o.End, t)
 	}
 }

@@ -94,7 +94,8 @@ func (r *replay) families() map[string][]int {
 			order = append(order, i)
 		}
 	}
-	roots, families := make([]string, len(r.members)), map[string][]int{}
+	roots := make([]string, len(r.members))
+	families := map[string][]int{}
 	for n := 0; n < len(order); n++ {
 		i := order[n]
 		switch parent, exists := r.parent(i); {

@@ -53,7 +53,8 @@ func Schedule(b pricing.PriceBook, now time.Time) []Warning {
 // ScheduleEdited warns about an edit that does less than it seems to: of an entry whose
 // time has passed, or of a rate that such an entry overrides.
 func ScheduleEdited(before, after pricing.PriceBook, now time.Time) []Warning {
-	was, is := pastChanges(before, now), pastChanges(after, now)
+	was := pastChanges(before, now)
+	is := pastChanges(after, now)
 	hours := slices.Concat(slices.Collect(maps.Keys(was)), slices.Collect(maps.Keys(is)))
 	slices.Sort(hours)
 	var found []Warning
@@ -64,7 +65,8 @@ func ScheduleEdited(before, after pricing.PriceBook, now time.Time) []Warning {
 		}
 	}
 
-	old, base := listedRates(before.Rates, before.Custom), listedRates(after.Rates, after.Custom)
+	old := listedRates(before.Rates, before.Custom)
+	base := listedRates(after.Rates, after.Custom)
 	for _, field := range slices.Sorted(maps.Keys(base)) {
 		i := slices.IndexFunc(after.Scheduled, func(c pricing.Change) bool { return !c.From.After(now) && listedRates(c.Rates, c.Custom)[field] != "" })
 		if i >= 0 && old[field] != base[field] {
@@ -102,7 +104,8 @@ func listedRates(rates pricing.Rates, custom []pricing.ListedRate) map[string]st
 func largeCustomChanges(before, after pricing.Prices, fix string) []Warning {
 	const hoursPerMonth = 730
 	describe := func(r pricing.CustomRate, currency string) (*big.Rat, string) {
-		price, text := r.Price.Rat(), r.Price.String()+" "+currency
+		price := r.Price.Rat()
+		text := r.Price.String() + " " + currency
 		if r.PerMonth {
 			return price.Quo(price, big.NewRat(hoursPerMonth, 1)), text + " per month"
 		}

@@ -58,7 +58,8 @@ const maxListed = 5
 // Limit keeps the first five warnings of each reason. The last one kept states
 // how many were omitted.
 func Limit(all []Warning) []Warning {
-	total, seen := map[Reason]int{}, map[Reason]int{}
+	total := map[Reason]int{}
+	seen := map[Reason]int{}
 	for _, w := range all {
 		total[w.Reason]++
 	}

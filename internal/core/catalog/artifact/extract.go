@@ -70,7 +70,8 @@ func extract(data []byte, only string) (Files, error) {
 }
 
 func readFiles(archive *tar.Reader, only string) (Files, error) {
-	files, remaining := Files{}, int64(MaxBytes)
+	files := Files{}
+	remaining := int64(MaxBytes)
 	for {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {

@@ -30,7 +30,8 @@ type Dependency struct {
 func (m mapper) mapDependencies() error {
 	references := m.stored.Descriptor.References
 	for i, key := range ocm.Keys(references) {
-		reference, owner := references[i], "reference "+key
+		reference := references[i]
+		owner := "reference " + key
 		d := Dependency{Name: key, Component: reference.ComponentName, Requirement: m.requirement(owner, reference), ClusterWide: m.flag(owner, reference.Labels, LabelClusterWide, false)}
 		if utf8.RuneCountInString(d.Requirement) > version.MaxRequirementLength {
 			return problem.New(problem.RejectedByAPI, "%s: the requirement exceeds the limit of %d characters", owner, version.MaxRequirementLength)

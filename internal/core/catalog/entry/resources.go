@@ -53,7 +53,8 @@ func (m mapper) mapResources() {
 	m.entry.Resources = make(map[string]Resource, len(m.keys))
 	for i, source := range m.stored.Descriptor.Resources {
 		r := m.locate(m.keys[i], source.Access)
-		r.Type, r.MediaType = ocm.BaseType(source.Type), source.Access.Field("mediaType")
+		r.Type = ocm.BaseType(source.Type)
+		r.MediaType = source.Access.Field("mediaType")
 		m.entry.Resources[m.keys[i]] = r
 	}
 }

@@ -21,14 +21,16 @@ func intendedLabel(name string) (intended string) {
 	name = strings.ToLower(name)
 	fewest := maxTypos + 1
 	for _, label := range controlLabels {
-		typos, last := editDistance(name, label), path.Base(label)
+		typos := editDistance(name, label)
+		last := path.Base(label)
 		// Without a prefix, a single word such as "layer" may well be the author's own label.
 		related := relatedPrefix.MatchString(name) || !strings.Contains(name, "/") && strings.Contains(last, "-")
 		if related && separators.Replace(path.Base(name)) == separators.Replace(last) {
 			typos = min(typos, maxTypos)
 		}
 		if typos < fewest {
-			intended, fewest = label, typos
+			intended = label
+			fewest = typos
 		}
 	}
 	return intended

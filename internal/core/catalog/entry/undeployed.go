@@ -43,9 +43,11 @@ func (m mapper) warnOfUndeployed(chosen bool) {
 		return
 	}
 	slices.Sort(m.entry.Undeployed)
-	cause, fix := "nothing is installed", "give the resource to install the type helmChart or kubernetesManifest"
+	cause := "nothing is installed"
+	fix := "give the resource to install the type helmChart or kubernetesManifest"
 	if name := m.entry.Entrypoint.Resource; name != "" {
-		cause, fix = "only resource "+name+" is installed", "move what else must be installed to a component of its own"
+		cause = "only resource " + name + " is installed"
+		fix = "move what else must be installed to a component of its own"
 	}
 	m.warnf(problem.ResourceNotDeployed, "%s; %s, or set label %s to false on: %s", cause, fix, LabelDeploy, strings.Join(described, ", "))
 }
@@ -53,7 +55,8 @@ func (m mapper) warnOfUndeployed(chosen bool) {
 // accountedFor reports whether a resource is deployed, serves the one that is, or is not
 // meant to be deployed.
 func (m mapper) accountedFor(key string, r ocm.Resource) bool {
-	kind, entrypoint := ocm.BaseType(r.Type), m.entry.Entrypoint.Resource
+	kind := ocm.BaseType(r.Type)
+	entrypoint := m.entry.Entrypoint.Resource
 	if key == entrypoint || m.excluded[key] || labelIndex(r.Labels, LabelValuesFor) >= 0 || IsPassive(kind) {
 		return true
 	}

@@ -102,7 +102,8 @@ func Unresolved(cause Finding, blocking []Blocker) Verdict {
 		v.Conflict = "NoCommonVersion"
 	case "CyclicDependency", "NotGranted":
 	default:
-		v.Reason, v.Message = NotResolved, fmt.Sprintf("%s: %s", cause.Reason, cause.Message)
+		v.Reason = NotResolved
+		v.Message = fmt.Sprintf("%s: %s", cause.Reason, cause.Message)
 	}
 	if strings.Contains(cause.Message, "/allow-downgrade=") {
 		v.Message += "; that annotation goes on each ComponentVersion with this reason, not on the Release"
@@ -115,11 +116,13 @@ func Rejected(root Blocker) Verdict {
 	v := Verdict{Reason: root.Reason, Message: root.Message}
 	switch {
 	case root.Reason == "ClusterWideConflict" || root.Reason == "NamespaceConflict":
-		v.Reason, v.Conflict = DependencyConflict, string(root.Reason)
+		v.Reason = DependencyConflict
+		v.Conflict = string(root.Reason)
 	case root.Reason == "Filtered":
 		v.Reason = NotBound
 	case root.Reason.Open() || !slices.Contains(precedence, root.Reason):
-		v.Reason, v.Message = NotResolved, fmt.Sprintf("%s: %s", root.Reason, root.Message)
+		v.Reason = NotResolved
+		v.Message = fmt.Sprintf("%s: %s", root.Reason, root.Message)
 	}
 	return v.with([]Blocker{root})
 }

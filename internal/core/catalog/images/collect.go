@@ -124,13 +124,16 @@ func (s *scanner) collect(item map[string]any, path []string) string {
 		return ""
 	}
 	name, _ := item["name"].(string)
-	use, holder, key := Use{Object: s.object, Container: cut("container "+name, maxSourceLength)}, item, "image"
+	use := Use{Object: s.object, Container: cut("container "+name, maxSourceLength)}
+	holder := item
+	key := "image"
 	switch path[len(path)-1] {
 	case "containers", "initContainers":
 	case "ephemeralContainers":
 		use.Fixed = true
 	case "volumes":
-		use.Container, use.Fixed = cut("volume "+name, maxSourceLength), !slices.Contains(replacedVolumes, strings.Join(path, "."))
+		use.Container = cut("volume "+name, maxSourceLength)
+		use.Fixed = !slices.Contains(replacedVolumes, strings.Join(path, "."))
 		holder, _ = item["image"].(map[string]any)
 		key = "reference"
 	default:

@@ -71,7 +71,8 @@ func (d Declared) exact(image ocm.Image) bool { return d.at(d.Host, image) || d.
 
 // copyOf reports whether a transfer can have made d from the repository of image.
 func (d Declared) copyOf(image ocm.Image) bool {
-	short, suffix := image.Repository, image.Repository
+	short := image.Repository
+	suffix := image.Repository
 	if image.Host == dockerHub { // A mirror need not keep "library/".
 		short = strings.TrimPrefix(short, "library/")
 	}

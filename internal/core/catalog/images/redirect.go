@@ -21,10 +21,12 @@ type Rule struct{ Name, Location string }
 // Rules returns the rules that redirect the uses of a chart, in the order to apply them,
 // and sets Pulls. hooks is true if a hook would not pull from the mirror without them.
 func (s Set) Rules(uses []Use) (rules []Rule, hooks bool) {
-	current, wanted := map[string]string{}, map[string]string{}
+	current := map[string]string{}
+	wanted := map[string]string{}
 	var names []string
 	for _, u := range uses {
-		current[u.Image], wanted[u.Image] = u.Image, s.Redirect(u.Image, uses)
+		current[u.Image] = u.Image
+		wanted[u.Image] = s.Redirect(u.Image, uses)
 		if !u.Fixed && wanted[u.Image] != u.Image {
 			names = append(names, u.Image)
 		}
@@ -38,13 +40,15 @@ func (s Set) Rules(uses []Use) (rules []Rule, hooks bool) {
 		}) {
 			continue // The rule would replace another image. Verify reports the use.
 		}
-		rules, current[name] = append(rules, Rule{name, wanted[name]}), wanted[name]
+		rules = append(rules, Rule{name, wanted[name]})
+		current[name] = wanted[name]
 	}
 	for i, u := range uses {
 		if d, _ := s.Match(u.Image, uses); u.Fixed || u.Hook && d.Serves(u.Image) {
 			continue
 		}
-		uses[i].Pulls, hooks = current[u.Image], hooks || u.Hook && current[u.Image] != u.Image
+		uses[i].Pulls = current[u.Image]
+		hooks = hooks || u.Hook && current[u.Image] != u.Image
 	}
 	return rules, hooks
 }

@@ -31,18 +31,23 @@ func (s Set) Verify(r Report) (faults []Fault, warnings []string) {
 		f := Fault{Images: []string{u.Image}}
 		switch {
 		case err != nil && chartVersionPattern.MatchString(u.Image):
-			f.Reason, f.Message = gate.ImageNotDeclared, "has the digest that Flux appends to .Chart.Version; use .Chart.AppVersion in the chart, or set the tag with values"
+			f.Reason = gate.ImageNotDeclared
+			f.Message = "has the digest that Flux appends to .Chart.Version; use .Chart.AppVersion in the chart, or set the tag with values"
 		case err != nil:
-			f.Reason, f.Message = gate.ImageNotDeclared, err.Error()
+			f.Reason = gate.ImageNotDeclared
+			f.Message = err.Error()
 		case d.Missing:
-			f.Reason, f.Message = gate.ArtifactMissing, fmt.Sprintf("(resource %s) is in no Registry that is bound to the Target; transfer it", d.Resource)
+			f.Reason = gate.ArtifactMissing
+			f.Message = fmt.Sprintf("(resource %s) is in no Registry that is bound to the Target; transfer it", d.Resource)
 			f.Images = append(f.Images, d.Name())
 		case d.Serves(u.Pulls):
 			continue
 		default:
-			f.Reason, f.Message = gate.ImageNotRedirected, fmt.Sprintf("is not redirected to %s; set it with a values template or spec.values", d.Location())
+			f.Reason = gate.ImageNotRedirected
+			f.Message = fmt.Sprintf("is not redirected to %s; set it with a values template or spec.values", d.Location())
 		}
-		if f.Message = u.String() + " " + f.Message; u.Optional {
+		f.Message = u.String() + " " + f.Message
+		if u.Optional {
 			r.Warnf("on a cluster with the optional APIs of the chart, %s", f.Message)
 		} else if !slices.ContainsFunc(faults, func(other Fault) bool { return other.Message == f.Message }) {
 			faults = append(faults, f)

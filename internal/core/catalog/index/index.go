@@ -74,7 +74,8 @@ func Build(in Index) (*artifact.Artifact, error) {
 		return nil, err
 	}
 	nodes = slices.DeleteFunc(nodes, (*linkedNode).isAggregate)
-	files, names := artifact.Files{}, map[string]bool{}
+	files := artifact.Files{}
+	names := map[string]bool{}
 	for _, node := range nodes {
 		if names[node.Name] {
 			return nil, fmt.Errorf("two nodes have the name %q", node.Name)

@@ -36,12 +36,14 @@ func (in Index) source(node *linkedNode) object {
 }
 
 func (in Index) kustomization(node *linkedNode) object {
-	labels, spec := object{LabelScope: "namespace"}, object{"wait": true, "timeout": "10m"}
+	labels := object{LabelScope: "namespace"}
+	spec := object{"wait": true, "timeout": "10m"}
 	if node.ClusterWide {
 		labels[LabelScope] = "cluster"
 	}
 	if !node.keepsNamespaces() {
-		labels[LabelNamespace], spec["targetNamespace"] = node.Namespace, node.Namespace
+		labels[LabelNamespace] = node.Namespace
+		spec["targetNamespace"] = node.Namespace
 	}
 	if len(node.dependencies) > 0 {
 		dependsOn := make([]any, len(node.dependencies))

@@ -33,7 +33,8 @@ func (c *checker) checkClosure(root *snapshot.Item) {
 		return // checkEdge reports it.
 	}
 	result := resolve.Resolve(c.Catalog, root, resolve.DefaultBudget)
-	if c.addVerdict(root, result.Closure); !result.Closure.OK() {
+	c.addVerdict(root, result.Closure)
+	if !result.Closure.OK() {
 		return
 	}
 	for _, d := range result.Dependencies {

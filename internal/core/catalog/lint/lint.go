@@ -90,7 +90,8 @@ func Reachable(c *snapshot.Catalog, roots []*snapshot.Item) (all []*snapshot.Ite
 		if seen[item] {
 			continue
 		}
-		seen[item], all = true, append(all, item)
+		seen[item] = true
+		all = append(all, item)
 		for _, locked := range resolve.Resolve(c, item, resolve.DefaultBudget).Lock.Entries {
 			queue = append(queue, c.Get(locked.Ref))
 		}

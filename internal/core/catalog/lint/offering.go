@@ -23,7 +23,8 @@ type Offering struct {
 // checkOfferings compares what each Offering requires with what the highest version of
 // its component depends on. Indirect requirements and dependencies count.
 func (c *checker) checkOfferings() {
-	newest, offerings := map[string]*snapshot.Item{}, map[catalog.Ref]Offering{}
+	newest := map[string]*snapshot.Item{}
+	offerings := map[catalog.Ref]Offering{}
 	for _, root := range c.Roots {
 		if other := newest[root.Component]; root.Problem() == "" && (other == nil || root.Version.Compare(other.Version) > 0) {
 			newest[root.Component] = root
@@ -48,7 +49,8 @@ func (c *checker) checkOffering(o Offering, root *snapshot.Item, offerings map[c
 		c.findings = append(c.findings, OfferingMismatch.Finding("Offering "+o.Ref.String(), fmt.Sprintf(format, args...)))
 	}
 	result := resolve.Resolve(c.Catalog, root, resolve.DefaultBudget)
-	needed, covered := map[string]bool{root.Component: true}, coveredBy(o, offerings)
+	needed := map[string]bool{root.Component: true}
+	covered := coveredBy(o, offerings)
 	for _, e := range root.Edges {
 		needed[e.Component] = true
 	}
@@ -69,10 +71,12 @@ func (c *checker) checkOffering(o Offering, root *snapshot.Item, offerings map[c
 
 // coveredBy returns the components of o and of the Offerings that it requires.
 func coveredBy(o Offering, offerings map[catalog.Ref]Offering) map[string]bool {
-	covered, seen := map[string]bool{}, map[catalog.Ref]bool{}
+	covered := map[string]bool{}
+	seen := map[catalog.Ref]bool{}
 	for queue := []catalog.Ref{o.Ref}; len(queue) > 0; queue = queue[1:] {
 		if ref := queue[0]; !seen[ref] {
-			seen[ref], covered[offerings[ref].Component] = true, true
+			seen[ref] = true
+			covered[offerings[ref].Component] = true
 			queue = append(queue, offerings[ref].Required...)
 		}
 	}

@@ -100,7 +100,8 @@ func parseZot(ceType string, data []byte) ([]Event, error) {
 	}
 	var into any = &payload
 	if ceType != "" {
-		payload.Type, into = ceType, &payload.Data
+		payload.Type = ceType
+		into = &payload.Data
 	}
 	if err := json.Unmarshal(data, into); err != nil {
 		return nil, err

@@ -34,7 +34,8 @@ func (id identity) hash(withVersion bool) [sha256.Size]byte {
 // and a hash of its identity. OCM identifies an element by name and extraIdentity,
 // and also by version where those are equal. Decode ensures that keys are distinct.
 func Keys[E Element](elements []E) []string {
-	names, hashes := map[string]int{}, map[[sha256.Size]byte]int{}
+	names := map[string]int{}
+	hashes := map[[sha256.Size]byte]int{}
 	for _, element := range elements {
 		names[element.identity().name]++
 		hashes[element.identity().hash(false)]++

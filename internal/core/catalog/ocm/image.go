@@ -30,9 +30,11 @@ func ParseImage(reference string) (Image, error) {
 	switch {
 	case hasScheme:
 	case !hasPath:
-		host, rest = "docker.io", "library/"+reference
+		host = "docker.io"
+		rest = "library/" + reference
 	case !strings.ContainsAny(host, ".:") && host != "localhost":
-		host, rest = "docker.io", reference
+		host = "docker.io"
+		rest = reference
 	}
 	// OCM also writes host//repository.
 	match := imagePattern.FindStringSubmatch(strings.TrimPrefix(rest, "/"))

@@ -117,7 +117,8 @@ func descriptorManifest(top manifest, manifests Fetch) (image manifest, err erro
 	if len(top.Manifests) == 0 {
 		return top, nil
 	}
-	chosen, annotated := top.Manifests[0], 0
+	chosen := top.Manifests[0]
+	annotated := 0
 	for _, entry := range top.Manifests {
 		if entry.Annotations[descriptorAnnotation] == "true" {
 			chosen = entry

@@ -147,14 +147,16 @@ func (c *yamlConverter) count(node *yaml.Node, aliased bool) error {
 			return fmt.Errorf("YAML aliases exceed the limit of %d nodes", maxAliasedNodes)
 		}
 	}
-	if c.bytes += len(node.Value); c.bytes > MaxDocumentBytes {
+	c.bytes += len(node.Value)
+	if c.bytes > MaxDocumentBytes {
 		return errTooLong
 	}
 	return nil
 }
 
 func (c *yamlConverter) mapping(node *yaml.Node, depth int, aliased bool) (map[string]any, error) {
-	fields, merges := map[string]any{}, false
+	fields := map[string]any{}
+	merges := false
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		key := node.Content[i]
 		if key.Kind != yaml.ScalarNode {

@@ -16,7 +16,8 @@ func Build(in Input) Result {
 		again := false
 		for _, e := range p.entries {
 			if e.failure != nil && e.Hold == nil && len(excluded) > 0 {
-				e.Hold, again = &e.failure.Cause, true
+				e.Hold = &e.failure.Cause
+				again = true
 			}
 		}
 		if again {
@@ -44,12 +45,14 @@ type acceptance struct {
 func (p *planner) accept(excluded map[*entry]*Cause) *acceptance {
 	var incumbents, pending []*entry
 	for _, e := range p.entries {
-		e.mode, e.failure = absent, nil
+		e.mode = absent
+		e.failure = nil
 		if excluded[e] != nil {
 			continue
 		}
 		if e.incumbent() {
-			e.mode, incumbents = frozen, append(incumbents, e)
+			incumbents = append(incumbents, e)
+			e.mode = frozen
 		}
 		if e.Hold == nil && !e.DryRun {
 			pending = append(pending, e)
@@ -114,7 +117,8 @@ func (a *acceptance) admitTogether(entries []*entry) {
 func (a *acceptance) try(group []*entry, to mode) *failure {
 	modes := make([]mode, len(group))
 	for i, e := range group {
-		modes[i], e.mode = e.mode, to
+		modes[i] = e.mode
+		e.mode = to
 	}
 	plan, f := a.solve()
 	for i, e := range group {
@@ -140,14 +144,16 @@ func (p *planner) verdict(e *entry, excluded *Cause) Verdict {
 	}
 	switch {
 	case excluded != nil:
-		v.State, v.Cause = Filtered, *excluded
+		v.State = Filtered
+		v.Cause = *excluded
 	case e.mode == wanted:
 		v.State = Accepted
 	case e.Hold != nil:
 		v.Cause = *e.Hold
 	case e.DryRun:
 		trial := p.dryRun(e)
-		if v.Cause = trial.Cause; !e.incumbent() {
+		v.Cause = trial.Cause
+		if !e.incumbent() {
 			v.State = trial.State
 		}
 	default:

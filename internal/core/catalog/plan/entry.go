@@ -94,10 +94,13 @@ type planner struct {
 
 func newPlanner(in Input) *planner {
 	p := &planner{Input: in, members: map[Source]*member{}, published: in.Published.byID()}
-	inUse, roots, needed := map[Source]bool{}, map[string]*Node{}, map[string][]*Node{}
+	inUse := map[Source]bool{}
+	roots := map[string]*Node{}
+	needed := map[string][]*Node{}
 	for i := range in.Published.Nodes {
 		n := &in.Published.Nodes[i]
-		inUse[n.Source], roots[n.Instance] = true, n
+		inUse[n.Source] = true
+		roots[n.Instance] = n
 		for _, release := range n.Releases {
 			needed[release] = append(needed[release], n)
 		}
@@ -141,7 +144,8 @@ func (p *planner) load(e *entry) *Cause {
 		if m == nil || m.Component != l.Component {
 			return &Cause{NotResolved, fmt.Sprintf("locked %s %s is missing, being deleted or has different content", l.Component, l.Version)}
 		}
-		e.locked[l.Component], closure = m, append(closure, m)
+		e.locked[l.Component] = m
+		closure = append(closure, m)
 	}
 	for _, m := range closure {
 		for _, d := range m.Dependencies {

@@ -51,7 +51,8 @@ func (g *graph) noVersion(s *slot) {
 	}
 	for _, d := range s.demands {
 		if text := d.requirement.String(); !slices.Contains(seen, text) {
-			seen, items = append(seen, text), append(items, fmt.Sprintf("%s (Release %s)", text, d.from.requiredBy().name))
+			seen = append(seen, text)
+			items = append(items, fmt.Sprintf("%s (Release %s)", text, d.from.requiredBy().name))
 		}
 	}
 	g.fail(s, fmt.Sprintf("no locked version of %s fits %s", s.component, list(items, " and ")))

@@ -138,7 +138,8 @@ func (g *graph) slot(key slotKey) *slot {
 	s := &slot{slotKey: key, id: nodeID(key)}
 	g.slots[key] = s
 	same := g.published[s.id]
-	s.floor, s.predecessor = same, same
+	s.floor = same
+	s.predecessor = same
 	if key.scope != clusterScope || !g.clusterWide[key.component] || (same != nil && same.ClusterWide) {
 		return s
 	}
@@ -208,7 +209,8 @@ func (g *graph) offerLock(s *slot, m *member, e *entry) {
 
 func (g *graph) offerPublished(e *entry) {
 	for _, n := range e.publishedNodes {
-		s, m := g.place(n.key().scope, n.Component), g.members[n.Source]
+		s := g.place(n.key().scope, n.Component)
+		m := g.members[n.Source]
 		if m == nil || m.Component != n.Component {
 			g.fail(s, fmt.Sprintf("published %s %s is no longer in the catalog", n.Component, n.Version))
 			return
@@ -249,7 +251,8 @@ func (g *graph) freeze(e *entry) {
 				"%s cannot become cluster-wide while Release %s uses versions that are no longer in the catalog", n.Component, e.name))
 		}
 		cv := &snapshot.ComponentVersion{Ref: n.Ref, ManifestDigest: n.ManifestDigest, Component: n.Component, Tag: n.Version}
-		s.frozen, s.chosen = true, &option{member: newMember(cv), owner: e}
+		s.frozen = true
+		s.chosen = &option{member: newMember(cv), owner: e}
 		for _, id := range n.DependsOn {
 			s.chosen.children = append(s.chosen.children, g.slot(g.published[id].key()))
 		}
@@ -265,7 +268,8 @@ func (g *graph) claim(s *slot, e *entry) {
 	case s.frozen && s.chosen.source() != e.rootSource():
 		g.fail(s, fmt.Sprintf("%s must stay at %s while Release %s uses versions that are no longer in the catalog", s.component, s.chosen.Tag, s.chosen.owner.name))
 	default:
-		s.instance, g.roots = e, append(g.roots, s)
+		g.roots = append(g.roots, s)
+		s.instance = e
 	}
 }
 

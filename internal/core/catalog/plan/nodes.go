@@ -27,7 +27,8 @@ func (g *graph) plan() Plan {
 		}
 		r := Release{Ref: e.Release, Root: e.Root, LockDigest: e.Lock.Digest}
 		if e.mode != wanted {
-			r.Root, r.LockDigest = e.published.Root, e.published.LockDigest
+			r.Root = e.published.Root
+			r.LockDigest = e.published.LockDigest
 		}
 		p.Releases = append(p.Releases, r)
 	}
@@ -100,8 +101,12 @@ func (p *planner) unusedNodes(successors map[string]string) []Node {
 	for _, n := range p.Published.Nodes {
 		delayed := !n.IdleSince.IsZero() && p.Now.Before(n.IdleSince.Add(p.PruneDelay))
 		if successors[n.ID] == "" && (hasDependant[n.ID] || delayed) {
-			n.Instance, n.Releases, n.Order, n.Artifact = "", nil, 0, Artifact{}
-			unused, successors[n.ID] = append(unused, n), n.ID
+			n.Instance = ""
+			n.Releases = nil
+			n.Order = 0
+			n.Artifact = Artifact{}
+			unused = append(unused, n)
+			successors[n.ID] = n.ID
 		}
 	}
 	for i, n := range unused {

@@ -14,7 +14,8 @@ import (
 // they keep their published state, or are left out if they have none.
 func Publishable(in Input, desired Result, ready map[string]Artifact) (p Plan, waiting []string) {
 	rendered := usableArtifacts(in.Published, desired.Plan, ready)
-	active, held := desired.accepted(), map[string]bool{}
+	active := desired.accepted()
+	held := map[string]bool{}
 	for result := desired; ; result = Build(restrict(in, desired.Plan, ready, active)) {
 		p, missing := attach(result, in.Published, rendered)
 		if len(missing) == 0 {
@@ -41,7 +42,8 @@ type rendering struct {
 // usableArtifacts returns the ready artifacts, and the published ones of dependencies
 // that desired replaces. The latter are needed if the replacement has to wait.
 func usableArtifacts(published, desired Plan, ready map[string]Artifact) map[rendering]*Artifact {
-	artifacts, nodes := map[rendering]*Artifact{}, desired.byID()
+	artifacts := map[rendering]*Artifact{}
+	nodes := desired.byID()
 	for _, n := range published.Nodes {
 		if next := nodes[n.ID]; n.Instance == "" && next != nil && (next.Source != n.Source || next.Instance != "") {
 			artifacts[rendering{n.Source, "", n.ID}] = &n.Artifact
@@ -56,7 +58,8 @@ func usableArtifacts(published, desired Plan, ready map[string]Artifact) map[ren
 		own := rendering{n.Source, n.Instance, n.ID}
 		artifacts[own] = nil
 		if artifact, ok := ready[n.ID]; ok {
-			artifacts[own], artifacts[rendering{n.Source, n.Instance, ""}] = &artifact, &artifact
+			artifacts[own] = &artifact
+			artifacts[rendering{n.Source, n.Instance, ""}] = &artifact
 		}
 	}
 	return artifacts
@@ -79,7 +82,8 @@ func (n *Node) neededBy(releases map[string]bool) bool {
 // restrict puts all but the active Releases on hold. The active ones keep the versions
 // that were rendered for them, even if those came from the lock of another Release.
 func restrict(in Input, desired Plan, ready map[string]Artifact, active map[string]bool) Input {
-	in.Candidates, in.rendered = slices.Clone(in.Candidates), map[string]Source{}
+	in.Candidates = slices.Clone(in.Candidates)
+	in.rendered = map[string]Source{}
 	for i, c := range in.Candidates {
 		if !active[c.Release.String()] {
 			in.Candidates[i].Hold = &Cause{}
@@ -96,7 +100,8 @@ func restrict(in Input, desired Plan, ready map[string]Artifact, active map[stri
 // attach returns a copy of the plan with artifacts, and the nodes that have none.
 func attach(result Result, published Plan, rendered map[rendering]*Artifact) (Plan, []Node) {
 	p := Plan{Nodes: slices.Clone(result.Plan.Nodes), Releases: slices.Clone(result.Plan.Releases)}
-	accepted, byName := result.accepted(), map[string]Node{}
+	accepted := result.accepted()
+	byName := map[string]Node{}
 	for _, n := range published.Nodes {
 		byName[n.Name] = n
 	}
@@ -153,7 +158,9 @@ func blame(in Input, missing []Node, active map[string]bool) []string {
 
 // stamp sets the times that start when p replaces the published plan.
 func (p Plan) stamp(published Plan, now time.Time) {
-	had, has, nodes := published.dependencies(), p.dependencies(), published.byID()
+	had := published.dependencies()
+	has := p.dependencies()
+	nodes := published.byID()
 	for i, n := range p.Nodes {
 		if (had[n.ID] && !has[n.ID]) || (len(n.Releases) == 0 && has[n.ID] && len(nodes[n.ID].Releases) > 0) {
 			// Rounding up keeps the prune delay from ending early.

@@ -27,7 +27,8 @@ type Record struct {
 // Encode returns the same bytes for equal records.
 func (r Record) Encode() []byte {
 	r.Format = recordFormat
-	r.Nodes, r.Releases = append([]Node{}, r.Nodes...), append([]Release{}, r.Releases...)
+	r.Nodes = append([]Node{}, r.Nodes...)
+	r.Releases = append([]Release{}, r.Releases...)
 	return encode(r)
 }
 
@@ -45,7 +46,9 @@ func DecodeRecord(data []byte) (Record, error) {
 
 // Validate checks a plan that was read from storage. Build requires a valid published plan.
 func (p Plan) Validate() error {
-	nodes, names, roots := p.byID(), map[string]bool{}, map[string]bool{}
+	nodes := p.byID()
+	names := map[string]bool{}
+	roots := map[string]bool{}
 	for i := range p.Nodes {
 		n := &p.Nodes[i]
 		if nodes[n.ID] != n || n.ID != nodeID(n.key()) || n.Name == "" || names[n.Name] {

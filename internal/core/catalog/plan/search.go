@@ -48,7 +48,9 @@ func (p *planner) solve() (Plan, *failure) {
 		return Plan{}, &failure{Cause: Cause{TooLarge, fmt.Sprintf("found no plan within %d steps; align the versions of shared dependencies", Budget)}}
 	}
 	withFloors := s.conflict
-	s.ignoreFloors, s.steps, s.conflict = true, 0, nil
+	s.ignoreFloors = true
+	s.steps = 0
+	s.conflict = nil
 	if s.from(0) == nil {
 		return Plan{}, s.downgrade()
 	}
@@ -81,7 +83,8 @@ func (s *search) from(position int) map[*slot]bool {
 	if i < 0 {
 		return nil
 	}
-	at, causes := s.order[position+i], map[*slot]bool{}
+	at := s.order[position+i]
+	causes := map[*slot]bool{}
 	if at.instance == nil {
 		causes[at.demands[0].from] = true
 	}

@@ -43,7 +43,8 @@ func (r *renderer) helm() error {
 // addChart names the source after the chart's digest. A new chart therefore changes
 // the HelmRelease, whose Ready condition would otherwise still describe the old chart.
 func (r *renderer) addChart(name string, release object) error {
-	repository, digest := r.location.Host+"/"+r.location.Repository, r.location.Digest
+	repository := r.location.Host + "/" + r.location.Repository
+	digest := r.location.Digest
 	if r.in.Entrypoint.LocalBlob {
 		content, err := r.content()
 		if err != nil {
@@ -52,15 +53,18 @@ func (r *renderer) addChart(name string, release object) error {
 		if r.out.Chart, err = packChart(content); err != nil {
 			return err
 		}
-		repository, digest = r.in.Helm.Repository, r.out.Chart.Digest()
+		repository = r.in.Helm.Repository
+		digest = r.out.Chart.Digest()
 	}
-	ref, suffix := object{"digest": digest}, artifact.ShortDigest(digest)
+	ref := object{"digest": digest}
+	suffix := artifact.ShortDigest(digest)
 	if digest == "" {
 		if r.location.Tag == "" {
 			return errors.New("the chart needs a tag or a digest")
 		}
 		// Helm writes the "+" of a version as "_".
-		ref, suffix = object{"tag": strings.ReplaceAll(r.location.Tag, "+", "_")}, artifact.Hash(r.in.Entrypoint.Reference)[:8]
+		ref = object{"tag": strings.ReplaceAll(r.location.Tag, "+", "_")}
+		suffix = artifact.Hash(r.in.Entrypoint.Reference)[:8]
 	}
 	name += "-" + suffix
 	release["chartRef"] = object{"kind": "OCIRepository", "name": name}

@@ -45,7 +45,9 @@ func (r *renderer) manifests() error {
 	if err != nil {
 		return err
 	}
-	r.files, r.out.Namespaces, r.out.Images = set.files, set.namespaces, &set.report
+	r.files = set.files
+	r.out.Namespaces = set.namespaces
+	r.out.Images = &set.report
 	kustomization := r.files.Kustomization()
 	if r.in.Renderer == FirstRenderer {
 		err = r.addFirstRules(kustomization, set)
@@ -150,7 +152,8 @@ func (s *manifestSet) add(file string, o object) error {
 
 	before := len(s.files[file])
 	s.files[file] = artifact.AppendYAML(s.files[file], o)
-	if s.bytes += len(s.files[file]) - before; s.bytes > maxOutputBytes {
+	s.bytes += len(s.files[file]) - before
+	if s.bytes > maxOutputBytes {
 		return fmt.Errorf("the rendered manifests exceed the limit of %d MiB", maxOutputBytes>>20)
 	}
 	return nil
@@ -174,14 +177,18 @@ func (s *manifestSet) addImages(o object) {
 // Parsing them separately bounds the parser's memory.
 func documents(data []byte) iter.Seq2[int, []byte] {
 	return func(yield func(int, []byte) bool) {
-		start, end, first, number := 0, 0, 1, 0
+		start := 0
+		end := 0
+		first := 1
+		number := 0
 		for line := range bytes.Lines(data) {
 			number++
 			if rest, ok := bytes.CutPrefix(line, []byte("---")); ok && end > start && (len(rest) == 0 || rest[0] <= ' ') {
 				if !yield(first, data[start:end]) {
 					return
 				}
-				start, first = end, number
+				start = end
+				first = number
 			}
 			end += len(line)
 		}

@@ -22,7 +22,8 @@ func (r *renderer) templateOutput() (string, error) {
 	}
 	locate := func(resource, host, digest string) {
 		if image, ok := data.OCIResources[resource]; ok {
-			image.Host, image.Digest = host, cmp.Or(digest, image.Digest)
+			image.Host = host
+			image.Digest = cmp.Or(digest, image.Digest)
 			data.OCIResources[resource] = image
 		}
 	}

@@ -81,7 +81,8 @@ func walk(value any, visit func(object)) {
 // changes the host of its images and can add a path prefix, so a name in the manifests
 // belongs to the resource whose path ends with the name's path.
 func rewriteImages(names map[string]bool, resources map[string]string) ([]any, error) {
-	images, bySuffix := map[string]ocm.Image{}, map[string][]string{}
+	images := map[string]ocm.Image{}
+	bySuffix := map[string][]string{}
 	for _, key := range slices.Sorted(maps.Keys(resources)) {
 		image, err := ocm.ParseImage("oci://" + resources[key])
 		if err != nil {

@@ -16,7 +16,8 @@ func (r *resolver) resolveDirect(result *Result) {
 	if invalid {
 		result.Direct = result.Closure
 	}
-	edges, floors := map[string][]*snapshot.Edge{}, map[string]string{}
+	edges := map[string][]*snapshot.Edge{}
+	floors := map[string]string{}
 	for i, e := range r.root.Edges {
 		edges[e.Component] = append(edges[e.Component], &r.root.Edges[i])
 		floors[e.Component] = cmp.Or(r.floors[e.Component], floors[e.Component], e.LockedVersion)
@@ -31,7 +32,8 @@ func (r *resolver) resolveDirect(result *Result) {
 		}
 		d := Dependency{Name: e.Name, LockedVersion: floors[e.Component]}
 		if item := chosen[e.Component]; item != nil {
-			d.Ref, d.LockedVersion = item.Ref, item.Tag
+			d.Ref = item.Ref
+			d.LockedVersion = item.Tag
 		}
 		result.Dependencies = append(result.Dependencies, d)
 	}

@@ -19,14 +19,17 @@ func (r *resolver) downgrade(s *search) Result {
 	reason := DowngradeRequired
 	var needed, problems, removed []string
 	for _, component := range slices.Sorted(maps.Keys(r.floors)) {
-		n, floor := s.nodes[component], r.floors[component]
+		n := s.nodes[component]
+		floor := r.floors[component]
 		if n == nil || n.chosen == nil || !below(floor)(n.chosen) {
 			continue
 		}
 		v := r.downgradeVerdict(floor, n.chosen)
-		needed, problems = append(needed, component+"@"+n.chosen.Tag), append(problems, v.Message)
+		needed = append(needed, component+"@"+n.chosen.Tag)
+		problems = append(problems, v.Message)
 		if v.Reason == LockedVersionRemoved {
-			reason, removed = v.Reason, append(removed, floor)
+			reason = v.Reason
+			removed = append(removed, floor)
 		}
 	}
 	remedy := "; change the requirements"

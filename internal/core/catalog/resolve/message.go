@@ -32,7 +32,8 @@ func clip(text string, limit int) string {
 func join(items []string, separator string, limit int) string {
 	size := -len(separator)
 	for i, item := range items {
-		if size += len(separator) + len(item); size > limit && i > 0 {
+		size += len(separator) + len(item)
+		if size > limit && i > 0 {
 			return joinFirst(items, separator, i)
 		}
 	}

@@ -40,7 +40,8 @@ func Resolve(c *snapshot.Catalog, root *snapshot.Item, budget int) Result {
 		result.Lock = root.Lock
 		r.resolveDirect(&result)
 	}
-	result.Confirm, result.Steps = r.unconfirmed(result), r.steps
+	result.Confirm = r.unconfirmed(result)
+	result.Steps = r.steps
 	return result
 }
 

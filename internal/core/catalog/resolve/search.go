@@ -63,7 +63,8 @@ func (s *search) decide(position int) *conflict {
 	if position == len(s.queue) {
 		return nil
 	}
-	n, all := s.queue[position], &conflict{}
+	n := s.queue[position]
+	all := &conflict{}
 	n.position = position
 	for i := range n.order {
 		if s.overBudget() {
@@ -90,7 +91,8 @@ func (s *search) decide(position int) *conflict {
 // try chooses a candidate and decides the rest of the queue. On failure it
 // restores the previous state.
 func (s *search) try(n *node, candidate int) *conflict {
-	n.chosen, n.index = n.candidates[candidate], candidate
+	n.chosen = n.candidates[candidate]
+	n.index = candidate
 	queued := len(s.queue)
 	for i := range n.chosen.Edges {
 		edge := &n.chosen.Edges[i]
@@ -113,7 +115,9 @@ func (s *search) try(n *node, candidate int) *conflict {
 		for _, child := range n.children {
 			child.demands = child.demands[:len(child.demands)-1]
 		}
-		n.chosen, n.children, s.queue = nil, n.children[:0], s.queue[:queued]
+		n.chosen = nil
+		n.children = n.children[:0]
+		s.queue = s.queue[:queued]
 	}
 	return c
 }

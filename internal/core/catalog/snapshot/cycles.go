@@ -91,14 +91,17 @@ func componentCycleGroups(dependents map[string][]*Item) map[string]int {
 // cycleGroups maps each vertex on a cycle to a positive number that identifies
 // its strongly connected component. It is Tarjan's algorithm.
 func cycleGroups[V comparable](graph map[V][]V) map[V]int {
-	groups, index, done := map[V]int{}, map[V]int{}, map[V]bool{}
+	groups := map[V]int{}
+	index := map[V]int{}
+	done := map[V]bool{}
 	var stack []V
 	var visit func(V) int
 	visit = func(v V) int {
 		if index[v] != 0 {
 			return index[v]
 		}
-		low, bottom := len(index)+1, len(stack)
+		low := len(index) + 1
+		bottom := len(stack)
 		index[v] = low
 		stack = append(stack, v)
 		for _, next := range graph[v] {

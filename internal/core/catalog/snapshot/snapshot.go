@@ -88,7 +88,8 @@ func bestFirst(a, b *Item) int {
 }
 
 func parse(versions []ComponentVersion) []*Item {
-	parseVersion, parseRequirement := memoize(version.Parse), memoize(version.ParseRequirement)
+	parseVersion := memoize(version.Parse)
+	parseRequirement := memoize(version.ParseRequirement)
 	items := make([]*Item, 0, len(versions))
 	for i := range versions {
 		cv := &versions[i]
@@ -154,9 +155,12 @@ func (c *Catalog) Current(cv *ComponentVersion) *Item {
 		return nil
 	}
 	item := *original
-	item.ComponentVersion, item.Edges, item.original = cv, slices.Clone(original.Edges), original
+	item.ComponentVersion = cv
+	item.Edges = slices.Clone(original.Edges)
+	item.original = original
 	for i := range item.Edges {
-		item.Edges[i].Dependency, item.Edges[i].From = &cv.Dependencies[i], &item
+		item.Edges[i].From = &item
+		item.Edges[i].Dependency = &cv.Dependencies[i]
 	}
 	return &item
 }

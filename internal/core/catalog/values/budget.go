@@ -47,7 +47,8 @@ func (b *budget) counter(count *int, limit int, unit string) func(int) (string, 
 		if *count++; *count > limit {
 			return "", fmt.Errorf("exceeded the limit of %d %s", limit, unit)
 		}
-		if b.operands += operands; b.operands > maxOperands {
+		b.operands += operands
+		if b.operands > maxOperands {
 			return "", fmt.Errorf("exceeded the limit of %d evaluated operands", maxOperands)
 		}
 		return "", nil

@@ -99,7 +99,8 @@ func (b *budget) addSize(value reflect.Value) {
 }
 
 func (b *budget) spend(bytes int) {
-	if b.bytes += bytes; b.bytes > maxArgumentBytes {
+	b.bytes += bytes
+	if b.bytes > maxArgumentBytes {
 		panic(fmt.Errorf("function arguments and work exceed the limit of %d bytes in total", maxArgumentBytes))
 	}
 }
@@ -155,7 +156,8 @@ func printf(format string, args ...any) (string, error) {
 func index(collection any, keys ...any) (any, error) {
 	for _, key := range keys {
 		var item reflect.Value
-		from, at := reflect.ValueOf(collection), reflect.ValueOf(key)
+		from := reflect.ValueOf(collection)
+		at := reflect.ValueOf(key)
 		switch {
 		case from.Kind() == reflect.Map && at.Kind() == reflect.String:
 			item = from.MapIndex(reflect.ValueOf(at.String()))

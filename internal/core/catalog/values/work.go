@@ -62,7 +62,8 @@ func length(value reflect.Value) int {
 func shape(value reflect.Value) (nodes, depth int) {
 	for part := range parts(value) {
 		n, d := shape(part)
-		nodes, depth = nodes+n, max(depth, d)
+		nodes = nodes + n
+		depth = max(depth, d)
 	}
 	return nodes + 1, depth + 1
 }
@@ -83,11 +84,16 @@ func sequenceLength(name string, args []reflect.Value) int {
 	case len(numbers) == 1:
 		stop = numbers[0]
 	case len(numbers) == 2:
-		start, stop = numbers[0], numbers[1]
+		start = numbers[0]
+		stop = numbers[1]
 	case len(numbers) == 3 && name == "seq":
-		start, step, stop = numbers[0], numbers[1], numbers[2]
+		start = numbers[0]
+		step = numbers[1]
+		stop = numbers[2]
 	case len(numbers) == 3:
-		start, stop, step = numbers[0], numbers[1], numbers[2]
+		start = numbers[0]
+		stop = numbers[1]
+		step = numbers[2]
 	}
 	return int(max(stop-start, start-stop) / max(step, -step, 1))
 }

@@ -100,7 +100,8 @@ func compareBuilds(a, b string) int {
 func compareIdentifiers(a, b string) int {
 	switch {
 	case numeric(a) && numeric(b):
-		a, b = strings.TrimLeft(a, "0"), strings.TrimLeft(b, "0")
+		a = strings.TrimLeft(a, "0")
+		b = strings.TrimLeft(b, "0")
 		return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
 	case numeric(a):
 		return -1

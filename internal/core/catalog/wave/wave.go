@@ -114,11 +114,13 @@ func Evaluate(r Rollout, now time.Time) Progress {
 		case complete || len(w.Targets) == 0:
 			o.State = Done
 		case len(o.outdated) > 0:
-			o.State, p.Waiting = Rolling, fmt.Sprintf("wave %s is not yet published for %s", w.Name, list(o.outdated))
+			o.State = Rolling
+			p.Waiting = fmt.Sprintf("wave %s is not yet published for %s", w.Name, list(o.outdated))
 		default:
 			o.State = Done
 			if why := p.unmet(r, i, o, now); why != "" {
-				o.State, p.Waiting = Soaking, "wave "+w.Name+" "+why
+				o.State = Soaking
+				p.Waiting = "wave " + w.Name + " " + why
 			}
 		}
 		p.Waves = append(p.Waves, o.Status)
@@ -155,7 +157,8 @@ func (p *Progress) observe(w Wave, now time.Time) observation {
 		fmt.Fprintln(hash, t.Name, t.IndexDigest)
 	}
 	if o.Healthy > 0 && o.Healthy == len(w.Targets) {
-		o.HealthySince, o.HealthDigest = now, hex.EncodeToString(hash.Sum(nil)[:8])
+		o.HealthySince = now
+		o.HealthDigest = hex.EncodeToString(hash.Sum(nil)[:8])
 		if w.Previous.HealthDigest == o.HealthDigest && !w.Previous.HealthySince.IsZero() {
 			o.HealthySince = w.Previous.HealthySince
 		}

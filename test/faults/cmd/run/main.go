@@ -26,7 +26,8 @@ func main() {
 		args := slices.Concat([]string{"test", "-vet=off", "-count=1", "-timeout=90m", "./" + dir, run}, faults.Flags[dir], os.Args[1:])
 		fmt.Println("go", strings.Join(args, " "))
 		cmd := exec.CommandContext(context.Background(), "go", args...) //nolint:gosec // The developer supplies the arguments.
-		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+		cmd.Stdout = os.Stdout
+		cmd.Stderr = os.Stderr
 		if err := cmd.Run(); err != nil {
 			fmt.Fprintf(os.Stderr, "the fault tests of %s failed: %v\n", dir, err)
 			status = 1
