@@ -12,22 +12,23 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Database computes Reports, each in one read-only transaction.
 type Database struct {
-	Store   *report.Store
-	Scope   report.Scope
+	Store   *store.Store
+	Scope   store.Scope
 	Account string                        // If set, bills, statements and exports are those of this BillingAccount.
 	Cluster func() (client.Client, error) // Only Impact needs it.
 	Now     time.Time
 	Warn    func(warning string) // May be nil. It is called before any output.
 }
 
-func read[T any](ctx context.Context, d Database, query func(*report.Snapshot) (T, error)) (result T, err error) {
-	err = d.Store.Read(ctx, d.Scope, func(s *report.Snapshot) (err error) {
+func read[T any](ctx context.Context, d Database, query func(*store.Snapshot) (T, error)) (result T, err error) {
+	err = d.Store.Read(ctx, d.Scope, func(s *store.Snapshot) (err error) {
 		result, err = query(s)
 		return err
 	})
@@ -40,8 +41,8 @@ const accountsOmitted = "BillingAccounts are left out: their statements, pooled 
 
 // readSums is read for the reports in which a wrong namespace would read as zero, and which
 // can have the amounts of accounts.
-func readSums[T any](ctx context.Context, d Database, query func(*report.Snapshot) (T, error)) (T, error) {
-	return read(ctx, d, func(s *report.Snapshot) (result T, _ error) {
+func readSums[T any](ctx context.Context, d Database, query func(*store.Snapshot) (T, error)) (T, error) {
+	return read(ctx, d, func(s *store.Snapshot) (result T, _ error) {
 		if err := s.CheckNamespaces(ctx, d.Warn); err != nil {
 			return result, err
 		}
@@ -62,13 +63,13 @@ func readSums[T any](ctx context.Context, d Database, query func(*report.Snapsho
 // Bill returns a bill as a tree.
 func (d Database) Bill(ctx context.Context, q report.Query) (report.Bill, error) {
 	q.Account = d.Account
-	return readSums(ctx, d, func(s *report.Snapshot) (report.Bill, error) { return s.Bill(ctx, q) })
+	return readSums(ctx, d, func(s *store.Snapshot) (report.Bill, error) { return report.ReadBill(ctx, s, q) })
 }
 
 // Groups returns a bill grouped by q.By.
 func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
 	q.Account = d.Account
-	b, err := readSums(ctx, d, func(s *report.Snapshot) (report.GroupedBill, error) { return s.GroupedBill(ctx, q) })
+	b, err := readSums(ctx, d, func(s *store.Snapshot) (report.GroupedBill, error) { return report.ReadGroupedBill(ctx, s, q) })
 	if err != nil {
 		return Groups{}, err
 	}
@@ -77,22 +78,22 @@ func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
 
 // Diff compares two periods.
 func (d Database) Diff(ctx context.Context, c report.Comparison) (bill.Diff, error) {
-	return readSums(ctx, d, func(s *report.Snapshot) (bill.Diff, error) {
+	return readSums(ctx, d, func(s *store.Snapshot) (bill.Diff, error) {
 		return c.Diff(func(q report.Query) (report.GroupedBill, error) {
 			q.Account = d.Account
-			return s.GroupedBill(ctx, q)
+			return report.ReadGroupedBill(ctx, s, q)
 		})
 	})
 }
 
 // Explain shows how a Subscription's charges were computed.
 func (d Database) Explain(ctx context.Context, q explain.Request) (explain.Report, error) {
-	return read(ctx, d, func(s *report.Snapshot) (explain.Report, error) { return explain.Build(ctx, s, q) })
+	return read(ctx, d, func(s *store.Snapshot) (explain.Report, error) { return explain.Build(ctx, s, q) })
 }
 
 // ExplainAccount shows how a month of d.Account is settled.
 func (d Database) ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error) {
-	return read(ctx, d, func(s *report.Snapshot) (explain.Account, error) {
+	return read(ctx, d, func(s *store.Snapshot) (explain.Account, error) {
 		return explain.BuildAccount(ctx, s, d.Account, month, d.Now)
 	})
 }
@@ -100,8 +101,8 @@ func (d Database) ExplainAccount(ctx context.Context, month bill.Period) (explai
 // Statements lists the issued statements.
 func (d Database) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
 	f.Account = d.Account
-	return readSums(ctx, d, func(s *report.Snapshot) (list StatementList, err error) {
-		last, err := statements.LastClosed(ctx, s)
+	return readSums(ctx, d, func(s *store.Snapshot) (list StatementList, err error) {
+		last, err := s.LastClosed(ctx)
 		if err != nil {
 			return list, err
 		}
@@ -119,7 +120,7 @@ func (d Database) Impact(ctx context.Context, subscriptions []string) (inspect.I
 	if err != nil {
 		return inspect.Impact{}, err
 	}
-	return read(ctx, d, func(s *report.Snapshot) (inspect.Impact, error) {
+	return read(ctx, d, func(s *store.Snapshot) (inspect.Impact, error) {
 		return inspect.PreviewDeletion(ctx, cluster, s, d.Now, subscriptions)
 	})
 }
@@ -127,5 +128,5 @@ func (d Database) Impact(ctx context.Context, subscriptions []string) (inspect.I
 // Export writes a month in the FOCUS format.
 func (d Database) Export(ctx context.Context, q export.Request, w io.Writer) (int, error) {
 	q.Account = d.Account
-	return readSums(ctx, d, func(s *report.Snapshot) (int, error) { return export.Write(ctx, s, q, w) })
+	return readSums(ctx, d, func(s *store.Snapshot) (int, error) { return export.Write(ctx, s, q, w) })
 }

@@ -10,7 +10,7 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 )
 
 // statusTimeout is the time to send a Status after a request's deadline.
@@ -21,12 +21,12 @@ const warningCode = 299
 
 // An AdmitFunc decides on a valid request. It returns the scope to read and a function to
 // call after the response, or an error, which the caller sees if it is from Errorf.
-type AdmitFunc func(ctx context.Context, route Route) (scope report.Scope, done func(), err error)
+type AdmitFunc func(ctx context.Context, route Route) (scope store.Scope, done func(), err error)
 
 // A Handler serves the resources under Prefix from PostgreSQL. If the request's context
 // expires, it responds with 504, or aborts a response that has begun.
 type Handler struct {
-	Store   func(context.Context) (*report.Store, error)
+	Store   func(context.Context) (*store.Store, error)
 	Cluster func() (client.Client, error) // Only impacts needs it.
 	Now     func() time.Time
 

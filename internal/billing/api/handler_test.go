@@ -14,14 +14,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
 var testNow = billingtest.At("2027-02-03")
 
-func handlerOf(store *report.Store) *Handler {
-	return &Handler{Store: func(context.Context) (*report.Store, error) { return store, nil }, Now: func() time.Time { return testNow }}
+func handlerOf(db *store.Store) *Handler {
+	return &Handler{Store: func(context.Context) (*store.Store, error) { return db, nil }, Now: func() time.Time { return testNow }}
 }
 
 func call(ctx context.Context, h http.Handler, method, path string) *httptest.ResponseRecorder {

@@ -6,13 +6,14 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/margin"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // Margin compares revenue with cost. Its totals include the amounts of accounts even with
 // Scope.NoAccounts, but it then refuses the keys that would show whose they are.
 func (d Database) Margin(ctx context.Context, q margin.Query) (margin.Report, error) {
-	return read(ctx, d, func(s *report.Snapshot) (margin.Report, error) {
+	return read(ctx, d, func(s *store.Snapshot) (margin.Report, error) {
 		if s.Scope.NoAccounts && q.ByCustomer() {
 			limited, err := s.WithoutAccounts(ctx)
 			if err != nil {

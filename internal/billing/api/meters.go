@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -39,7 +39,7 @@ func (s meterSet) describe(ctx context.Context, from Database) (d meterDescripti
 }
 
 func (d Database) customMeters(ctx context.Context) (meter.Catalog, error) {
-	return read(ctx, d, func(s *report.Snapshot) (meter.Catalog, error) { return s.CustomMeters(ctx) })
+	return read(ctx, d, func(s *store.Snapshot) (meter.Catalog, error) { return s.CustomMeters(ctx) })
 }
 
 // parseSource checks the form of a source. Only checkSource knows which custom meters exist.

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 )
 
 // The API's group and version, and the path under which it is served.
@@ -76,8 +76,8 @@ func (r Route) URL(values url.Values) string {
 }
 
 // Scope selects the route's namespaces by name, including earlier ones of the same name.
-func (r Route) Scope() report.Scope {
-	return report.Scope{Namespaces: slices.Concat(r.Namespaces, r.filter)}
+func (r Route) Scope() store.Scope {
+	return store.Scope{Namespaces: slices.Concat(r.Namespaces, r.filter)}
 }
 
 // parseRoute returns a request's route and its remaining parameters.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -50,8 +50,8 @@ func TestReusedNamespaceName(t *testing.T) {
 	}
 	get := func(namespaceUID, path string) *httptest.ResponseRecorder {
 		h := handlerOf(db.Store)
-		h.Admit = func(context.Context, Route) (report.Scope, func(), error) {
-			return report.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{namespaceUID}}, func() {}, nil
+		h.Admit = func(context.Context, Route) (store.Scope, func(), error) {
+			return store.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{namespaceUID}}, func() {}, nil
 		}
 		return call(t.Context(), h, http.MethodGet, "namespaces/acme/"+path)
 	}
@@ -113,8 +113,8 @@ func TestRestoredNamespaceIsOneAccount(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := handlerOf(db.Store)
-	h.Admit = func(context.Context, Route) (report.Scope, func(), error) {
-		return report.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{current}}, func() {}, nil
+	h.Admit = func(context.Context, Route) (store.Scope, func(), error) {
+		return store.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{current}}, func() {}, nil
 	}
 	for path, want := range map[string]struct {
 		text  string
@@ -142,8 +142,8 @@ func TestNamespaceWithoutSubscriptions(t *testing.T) {
 	if w := call(t.Context(), h, http.MethodGet, "bills?namespace=fresh"); w.Code != http.StatusNotFound {
 		t.Errorf("a filter for an unknown namespace: got %d %s, want 404", w.Code, w.Body)
 	}
-	h.Admit = func(_ context.Context, r Route) (report.Scope, func(), error) {
-		return report.Scope{Namespaces: r.Namespaces, NamespaceUIDs: []string{"40000000-0000-4000-8000-000000000000"}}, func() {}, nil
+	h.Admit = func(_ context.Context, r Route) (store.Scope, func(), error) {
+		return store.Scope{Namespaces: r.Namespaces, NamespaceUIDs: []string{"40000000-0000-4000-8000-000000000000"}}, func() {}, nil
 	}
 	for _, name := range []string{"reused", "fresh"} {
 		w := call(t.Context(), h, http.MethodGet, "namespaces/"+name+"/bills")

@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -74,7 +74,7 @@ func expectedStatus(err error) *StatusError {
 		}
 		return status
 	}
-	if errors.Is(err, report.ErrNotFound) {
+	if errors.Is(err, store.ErrNotFound) {
 		return Errorf(http.StatusNotFound, "%v", err)
 	}
 	return nil

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -32,7 +32,7 @@ func (c *checker) previousMonth() bill.Period {
 // readFindings returns the ranges of hours whose billing is incomplete or doubled, in this
 // month and the previous one. "provider-finops verify" checks all months.
 func (c *checker) readFindings(ctx context.Context) (findings []audit.Finding, err error) {
-	err = c.Store.Read(ctx, report.Scope{}, func(s *report.Snapshot) error {
+	err = c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		findings, err = audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
 			ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: c.previousMonth().From}, Now: c.Now, Grace: c.Grace,
 		})
@@ -106,8 +106,8 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 func (c *checker) lastMonth(ctx context.Context) Check {
 	month := c.previousMonth()
 	check := newCheck(OK, "", "%s is closed", month)
-	err := c.Store.Read(ctx, report.Scope{}, func(s *report.Snapshot) error {
-		closed, err := statements.LastClosed(ctx, s)
+	err := c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
+		closed, err := s.LastClosed(ctx)
 		if err != nil || !closed.From.Before(month.From) {
 			return err
 		}

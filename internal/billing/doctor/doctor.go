@@ -18,7 +18,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 )
 
@@ -45,11 +45,11 @@ type Check struct {
 type Installation struct {
 	Cluster    client.Client
 	ClusterErr error
-	Store      *report.Store // Nil without a database.
+	Store      *store.Store // Nil without a database.
 	StoreErr   error
 
-	Scope       report.Scope // Limits the checks of Subscription objects.
-	Now         time.Time    // Includes ClockOffset.
+	Scope       store.Scope // Limits the checks of Subscription objects.
+	Now         time.Time   // Includes ClockOffset.
 	ClockOffset time.Duration
 	Grace       time.Duration // As in audit.CompletenessQuery.
 

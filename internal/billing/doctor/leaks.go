@@ -12,7 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -33,7 +33,7 @@ const (
 
 func (c *checker) readLeaks(ctx context.Context) (summary unbilled.Summary, err error) {
 	end := hour.Of(c.Now)
-	err = c.Store.Read(ctx, report.Scope{}, func(s *report.Snapshot) error {
+	err = c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		summary, err = unbilled.Summarize(ctx, s, bill.Period{From: end.AddDate(0, 0, -7), To: end}, c.Now)
 		return err
 	})

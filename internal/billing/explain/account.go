@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -56,13 +57,13 @@ type Step struct {
 // Source returns the meter with its class.
 func (s *Step) Source() string { return string(meter.Name(s.Meter).WithClass(s.Class)) }
 
-// BuildAccount returns the errors of [report.Snapshot.SettleAccount].
-func BuildAccount(ctx context.Context, s *report.Snapshot, name string, month bill.Period, now time.Time) (Account, error) {
-	settled, err := s.SettleAccount(ctx, name, month, now)
+// BuildAccount returns the errors of [store.Snapshot.SettleAccount].
+func BuildAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Period, now time.Time) (Account, error) {
+	settled, err := report.SettleAccount(ctx, s, name, month, now)
 	if err != nil {
 		return Account{}, err
 	}
-	billed, err := s.GroupedBill(ctx, report.Query{Period: month, Account: name, Now: now})
+	billed, err := report.ReadGroupedBill(ctx, s, report.Query{Period: month, Account: name, Now: now})
 	if err != nil {
 		return Account{}, err
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -17,7 +17,7 @@ import (
 const declaredWorkload = "spec.quantities"
 
 // customUsageOf lists each series or declaration as an allocation.
-func customUsageOf(steps *audit.CustomSteps, scope report.Scope) *Usage {
+func customUsageOf(steps *audit.CustomSteps, scope store.Scope) *Usage {
 	c := &Custom{Type: steps.Definition.Kind, Unit: steps.Definition.Unit, MonthHours: steps.MonthHours, Exact: units(steps.Exact)}
 	u := &Usage{Basis: pricing.BasisUsage.String(), Custom: c, AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
 	if c.Type != meter.Declared {

@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -43,7 +43,7 @@ var incompleteReasons = map[audit.Kind]IncompleteHours{
 
 // Build returns the report. Its errors include those of Snapshot.Resolve, and a
 // *bill.RefusalError if retention has dropped the data that it needs.
-func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
+func Build(ctx context.Context, s *store.Snapshot, q Request) (Report, error) {
 	match, err := s.Resolve(ctx, q.Subscription)
 	if err != nil {
 		return Report{}, err
@@ -89,7 +89,7 @@ func Build(ctx context.Context, s *report.Snapshot, q Request) (Report, error) {
 }
 
 // addUsageNotes adds what only meters have, and the fee does not.
-func (r *Report) addUsageNotes(ctx context.Context, s *report.Snapshot, selected meter.Name) error {
+func (r *Report) addUsageNotes(ctx context.Context, s *store.Snapshot, selected meter.Name) error {
 	if selected == meter.Subscription {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (r *Report) addUsageNotes(ctx context.Context, s *report.Snapshot, selected
 }
 
 // requireUsage refuses if retention has dropped the usage behind the steps of any charge.
-func requireUsage(ctx context.Context, s *report.Snapshot, p bill.Period, charges []audit.ExplainedCharge) error {
+func requireUsage(ctx context.Context, s *store.Snapshot, p bill.Period, charges []audit.ExplainedCharge) error {
 	var dropped []meter.Name
 	for _, c := range charges {
 		if c.Custom != nil && c.Custom.Dropped {
@@ -115,7 +115,7 @@ func requireUsage(ctx context.Context, s *report.Snapshot, p bill.Period, charge
 
 // assumedCurrencies returns the currency in which fees without one were invoiced ("close
 // --assume-currency"), by the Unix time of their hour.
-func assumedCurrencies(ctx context.Context, s *report.Snapshot, uid string, p bill.Period) (map[int64]string, error) {
+func assumedCurrencies(ctx context.Context, s *store.Snapshot, uid string, p bill.Period) (map[int64]string, error) {
 	return postgres.One[map[int64]string](ctx, s.Tx, s.Query("the assumed currencies", sqlFile("assumed_currencies"), pgx.NamedArgs{"uid": uid, "from": p.From, "to": p.To}))
 }
 
@@ -141,7 +141,7 @@ func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	return err
 }
 
-func (r *Report) addIncompleteHours(ctx context.Context, s *report.Snapshot, selected meter.Name) error {
+func (r *Report) addIncompleteHours(ctx context.Context, s *store.Snapshot, selected meter.Name) error {
 	findings, err := audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
 		ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: r.From, To: r.To, UID: r.UID},
 	})
@@ -160,7 +160,7 @@ func (r *Report) addIncompleteHours(ctx context.Context, s *report.Snapshot, sel
 	return err
 }
 
-func idleSharesOf(booked []postgres.BookedShare, scope report.Scope) []IdleShare {
+func idleSharesOf(booked []postgres.BookedShare, scope store.Scope) []IdleShare {
 	shares := make([]IdleShare, len(booked))
 	for i, s := range booked {
 		shares[i] = IdleShare{Meter: string(s.Meter), Quantity: charge.FormatQuantity(s.Units), Currency: s.Currency, Amount: bill.Micros(s.Amount)}
@@ -171,7 +171,7 @@ func idleSharesOf(booked []postgres.BookedShare, scope report.Scope) []IdleShare
 	return shares
 }
 
-func stepsOf(c audit.ExplainedCharge, scope report.Scope) *Steps {
+func stepsOf(c audit.ExplainedCharge, scope store.Scope) *Steps {
 	steps := &Steps{Offering: c.Offering.Namespace + "/" + c.Offering.Name, Reproduced: c.Recomputed == c.Stored.Amount}
 	if fee := c.Fee; fee != nil {
 		steps.Fee = &Fee{
@@ -196,7 +196,7 @@ func marginOf(m money.Margin) *Margin {
 	return &Margin{Absolute: (*bill.Micros)(m.AbsoluteMicros), FactorMilli: m.FactorMilli}
 }
 
-func usageOf(steps *audit.UsageSteps, scope report.Scope) *Usage {
+func usageOf(steps *audit.UsageSteps, scope store.Scope) *Usage {
 	u := &Usage{Basis: steps.Meter.Basis.String(), AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
 	if scope.All() {
 		u.Margin = marginOf(steps.Meter.Margin)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
@@ -52,11 +53,11 @@ type Share struct {
 	Difference bill.Micros `json:"differenceMicros"`
 }
 
-func (r *Report) addTerms(ctx context.Context, s *report.Snapshot, selected meter.Name) error {
+func (r *Report) addTerms(ctx context.Context, s *store.Snapshot, selected meter.Name) error {
 	if !r.IsMonth() {
 		return nil
 	}
-	settled, err := s.SettleSubscription(ctx, r.UID, r.Period)
+	settled, err := report.SettleSubscription(ctx, s, r.UID, r.Period)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -42,8 +43,8 @@ type adjustedMonth struct {
 
 // readAccounts looks up everything in advance, because no query can run while the rows are
 // streamed. selectedUID may be empty.
-func (s *selection) readAccounts(ctx context.Context, snap *report.Snapshot, month bill.Period, selectedUID string) error {
-	contracts, err := snap.NewContracts(ctx, nil)
+func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, month bill.Period, selectedUID string) error {
+	contracts, err := report.NewContracts(ctx, snap, nil)
 	if contracts == nil || err != nil {
 		return err
 	}
@@ -97,7 +98,7 @@ func (s *selection) selectMembers(months []adjustedMonth) {
 }
 
 // readAccountNames prefers the details that the month's close stored to the current ones.
-func readAccountNames(ctx context.Context, snap *report.Snapshot, contracts *report.Contracts, month bill.Period) (map[string]*focus.Account, error) {
+func readAccountNames(ctx context.Context, snap *store.Snapshot, contracts *report.Contracts, month bill.Period) (map[string]*focus.Account, error) {
 	current, err := snap.Accounts(ctx)
 	if err != nil {
 		return nil, err

@@ -12,8 +12,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -137,7 +137,7 @@ func TestAccounts(t *testing.T) {
 		if file, err := tryExport(t, c.DB, acme, "a"); !errors.As(err, new(*bill.InputError)) || len(file) > 0 {
 			t.Errorf("with a namespace: got %d bytes and %v", len(file), err)
 		}
-		if file, err := tryExport(t, c.DB, export.Request{Account: "solo"}); !errors.Is(err, report.ErrNotFound) || len(file) > 0 {
+		if file, err := tryExport(t, c.DB, export.Request{Account: "solo"}); !errors.Is(err, store.ErrNotFound) || len(file) > 0 {
 			t.Errorf("unknown account: got %d bytes and %v", len(file), err)
 		}
 	})

@@ -6,7 +6,7 @@ import (
 	"math/big"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -28,7 +28,7 @@ type meterUnit struct {
 	CreatedAt time.Time
 }
 
-func readCustomTerms(ctx context.Context, snap *report.Snapshot) (t customTerms, err error) {
+func readCustomTerms(ctx context.Context, snap *store.Snapshot) (t customTerms, err error) {
 	t.units = map[meter.Name][]meterUnit{}
 	err = postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sqlFile("units"), snap.ClusterID), func(u *meterUnit) error {
 		t.units[u.Name] = append(t.units[u.Name], *u)

@@ -10,7 +10,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 )
@@ -67,9 +67,9 @@ type encoder interface {
 // snapshot's scope. For an open month it exports those that closing would bill, without
 // what the close itself computes. It returns the number of rows.
 //
-// Nothing is written before a *bill.InputError, a *bill.RefusalError or report.ErrNotFound.
+// Nothing is written before a *bill.InputError, a *bill.RefusalError or store.ErrNotFound.
 // After any other error the output is incomplete.
-func Write(ctx context.Context, snap *report.Snapshot, q Request, w io.Writer) (rows int, err error) {
+func Write(ctx context.Context, snap *store.Snapshot, q Request, w io.Writer) (rows int, err error) {
 	file, err := NewFile(q, w)
 	if err != nil {
 		return 0, err
@@ -100,7 +100,7 @@ func NewFile(q Request, w io.Writer) (*File, error) {
 }
 
 // Append adds the rows of the snapshot's cluster. It adds none before a *bill.RefusalError.
-func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
+func (f *File) Append(ctx context.Context, snap *store.Snapshot) error {
 	q := f.request
 	var accountUID string
 	if q.Account != "" {
@@ -108,7 +108,7 @@ func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
 			return bill.Invalidf("an account has all of its namespaces: select no namespaces with it")
 		}
 		account, err := snap.Account(ctx, q.Account)
-		if errors.Is(err, report.ErrNotFound) {
+		if errors.Is(err, store.ErrNotFound) {
 			return nil // Another cluster may have it.
 		}
 		if err != nil {
@@ -124,7 +124,7 @@ func (f *File) Append(ctx context.Context, snap *report.Snapshot) error {
 	return f.wrap(f.write(ctx, snap, selected))
 }
 
-func (f *File) write(ctx context.Context, snap *report.Snapshot, selected *selection) error {
+func (f *File) write(ctx context.Context, snap *store.Snapshot, selected *selection) error {
 	q := f.request
 	ofAccounts, err := readAccountRecords(ctx, snap, q.Month, selected)
 	if err != nil {
@@ -152,10 +152,10 @@ func (f *File) write(ctx context.Context, snap *report.Snapshot, selected *selec
 }
 
 // Finish completes the file and returns its number of rows. It writes nothing and returns
-// report.ErrNotFound if no cluster had the request's account.
+// store.ErrNotFound if no cluster had the request's account.
 func (f *File) Finish() (int, error) {
 	if f.request.Account != "" && !f.found {
-		return 0, fmt.Errorf("BillingAccount %q %w", f.request.Account, report.ErrNotFound)
+		return 0, fmt.Errorf("BillingAccount %q %w", f.request.Account, store.ErrNotFound)
 	}
 	return f.rows, f.wrap(f.out.finish())
 }

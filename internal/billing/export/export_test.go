@@ -12,8 +12,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -75,7 +75,7 @@ func TestReleasedDatabase(t *testing.T) {
 		_, closed := io.Pipe()
 		must(t, closed.Close())
 		for _, format := range []export.Format{export.CSV, export.Parquet} {
-			err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+			err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 				_, err := export.Write(t.Context(), s, export.Request{Month: january, Format: format, Granularity: focus.Month, Version: focus.V12}, closed)
 				return err
 			})

@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -32,7 +32,7 @@ func tryExport(t *testing.T, db *billingtest.DB, q export.Request, namespaces ..
 	q.Month, q.Format = cmp.Or(q.Month, january), cmp.Or(q.Format, export.CSV)
 	q.Granularity, q.Version = cmp.Or(q.Granularity, focus.Day), cmp.Or(q.Version, focus.V12)
 	var out bytes.Buffer
-	err := db.Store.Read(t.Context(), report.Scope{Namespaces: namespaces}, func(s *report.Snapshot) error {
+	err := db.Store.Read(t.Context(), store.Scope{Namespaces: namespaces}, func(s *store.Snapshot) error {
 		_, err := export.Write(t.Context(), s, q, &out)
 		return err
 	})

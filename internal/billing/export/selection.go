@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
@@ -56,8 +56,8 @@ func accountOf(e *focus.Entry) account {
 }
 
 // selectMonth limits the selection to a BillingAccount unless accountUID is empty.
-func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period, accountUID string) (*selection, error) {
-	last, err := statements.LastClosed(ctx, snap)
+func selectMonth(ctx context.Context, snap *store.Snapshot, month bill.Period, accountUID string) (*selection, error) {
+	last, err := snap.LastClosed(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func selectMonth(ctx context.Context, snap *report.Snapshot, month bill.Period, 
 	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.To})
 }
 
-func readBases(ctx context.Context, snap *report.Snapshot) (map[sku]pricing.Basis, error) {
+func readBases(ctx context.Context, snap *store.Snapshot) (map[sku]pricing.Basis, error) {
 	type row struct {
 		OfferingUID string
 		Meter       meter.Name
@@ -97,14 +97,14 @@ func readBases(ctx context.Context, snap *report.Snapshot) (map[sku]pricing.Basi
 	})
 }
 
-func monthArgs(snap *report.Snapshot, month bill.Period) pgx.NamedArgs {
+func monthArgs(snap *store.Snapshot, month bill.Period) pgx.NamedArgs {
 	args := snap.Args()
 	args["from"] = month.From
 	args["to"] = month.To
 	return args
 }
 
-func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month bill.Period, accountUID string) error {
+func (s *selection) readClosed(ctx context.Context, snap *store.Snapshot, month bill.Period, accountUID string) error {
 	type closing struct {
 		Issuer          string
 		AssumedCurrency *string
@@ -140,21 +140,23 @@ func (s *selection) readClosed(ctx context.Context, snap *report.Snapshot, month
 
 // readOpen selects what invoicing the month now would bill, including late hours: those
 // of earlier months that are on no invoice yet.
-func (s *selection) readOpen(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
+func (s *selection) readOpen(ctx context.Context, snap *store.Snapshot, month bill.Period) error {
 	late, err := statements.LateHours(ctx, snap, month)
 	if err != nil {
 		return err
 	}
-	if s.issuer, err = statements.Issuer(ctx, snap); err != nil {
+	closes, err := snap.Closes(ctx)
+	if err != nil {
 		return err
 	}
+	s.issuer = closes.Issuer(snap.ClusterID)
 	args := monthArgs(snap, month)
 	args["late_uids"] = late.UIDs
 	args["late_first"] = late.First
 	return s.readHours(ctx, snap, sqlFile("open_hours"), args)
 }
 
-func (s *selection) readHours(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) error {
+func (s *selection) readHours(ctx context.Context, snap *store.Snapshot, sql string, args pgx.NamedArgs) error {
 	return postgres.Each(ctx, snap.Tx, postgres.NewQuery("", sql, args), func(c *postgres.Cutoff) error {
 		h := &s.hours
 		h.UIDs = append(h.UIDs, c.UID)

@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
@@ -22,7 +22,7 @@ import (
 // readResources streams the data to export and calls visit once per Subscription (a
 // resource, in FOCUS terms), in uid order. visit must not keep its argument. If a charge
 // has no currency, readResources returns a *bill.RefusalError and does not call visit.
-func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *selection, visit func(*resource) error) error {
+func readResources(ctx context.Context, snap *store.Snapshot, q Request, s *selection, visit func(*resource) error) error {
 	args := monthArgs(snap, q.Month)
 	args["uids"] = s.hours.UIDs
 	args["first"] = s.hours.First
@@ -75,7 +75,7 @@ func readResources(ctx context.Context, snap *report.Snapshot, q Request, s *sel
 }
 
 // readAccountRecords returns the adjustments and statement lines that have no Subscription.
-func readAccountRecords(ctx context.Context, snap *report.Snapshot, month bill.Period, s *selection) (*resource, error) {
+func readAccountRecords(ctx context.Context, snap *store.Snapshot, month bill.Period, s *selection) (*resource, error) {
 	r := &resource{}
 	if s.scoped || len(s.billing.byUID) == 0 {
 		return r, nil
@@ -131,7 +131,7 @@ func (s *resourceRow) addTo(r *resource, custom customTerms) error {
 	return nil
 }
 
-func refuseUnknownCurrency(ctx context.Context, snap *report.Snapshot, versions []int64) error {
+func refuseUnknownCurrency(ctx context.Context, snap *store.Snapshot, versions []int64) error {
 	names, err := postgres.All[string](ctx, snap.Tx, postgres.NewQuery("",
 		"SELECT DISTINCT namespace || '/' || name FROM subscriptions WHERE cluster_id = $1 AND id = ANY ($2) ORDER BY 1", snap.ClusterID, versions))
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -107,12 +107,12 @@ func (s server) clusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
 }
 
 // choose returns the clusters with the given IDs or ID@SERVER names, or all without names.
-// It returns report.ErrNotFound for an unknown name, and a *bill.RefusalError if two of the
+// It returns store.ErrNotFound for an unknown name, and a *bill.RefusalError if two of the
 // clusters may hold the same charges.
 func choose(ctx context.Context, tx pgx.Tx, all []Cluster, names []string) ([]Cluster, error) {
 	for _, name := range names {
 		if !slices.ContainsFunc(all, func(c Cluster) bool { return name == c.ID || name == c.qualifiedName() }) {
-			return nil, fmt.Errorf(`cluster %q %w; "kubectl finops fleet list" shows the names`, name, report.ErrNotFound)
+			return nil, fmt.Errorf(`cluster %q %w; "kubectl finops fleet list" shows the names`, name, store.ErrNotFound)
 		}
 	}
 	chosen := slices.DeleteFunc(slices.Clone(all), func(c Cluster) bool {

@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -79,13 +79,13 @@ func (h Hub) Add(ctx context.Context, name, remoteSchema string) error {
 }
 
 // Remove takes a server out of the reports, even if it is unreachable. It keeps the
-// foreign server itself. It returns report.ErrNotFound if the server was not added.
+// foreign server itself. It returns store.ErrNotFound if the server was not added.
 func (h Hub) Remove(ctx context.Context, name string) error {
 	s := server{Name: name}
 	err := pgx.BeginFunc(ctx, h.Pool, func(tx pgx.Tx) error {
 		deleted, err := tx.Exec(ctx, "DELETE FROM finops_hub.servers WHERE name = $1", name)
 		if isUndefined(err) || err == nil && deleted.RowsAffected() == 0 {
-			return report.ErrNotFound
+			return store.ErrNotFound
 		}
 		if err == nil {
 			_, err = tx.Exec(ctx, s.dropTablesSQL()+"; DROP SCHEMA IF EXISTS "+s.schema())

@@ -13,17 +13,18 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Selection is some of a hub's clusters. Its reports return the errors of the
-// single-cluster reports, report.ErrNotFound for an unknown name, and a
+// single-cluster reports, store.ErrNotFound for an unknown name, and a
 // *bill.RefusalError if a charge might be counted twice.
 type Selection struct {
 	Hub   Hub
 	Names []string             // IDs or ID@SERVER names. Empty selects all clusters.
-	Scope report.Scope         // Applies to each cluster.
+	Scope store.Scope          // Applies to each cluster.
 	Warn  func(warning string) // May be nil.
 
 	// Account, if set, selects the BillingAccounts of this name. Clusters without one are skipped.
@@ -33,7 +34,7 @@ type Selection struct {
 // A session reads the selected clusters in one transaction.
 type session struct {
 	tx       pgx.Tx
-	scope    report.Scope
+	scope    store.Scope
 	account  string
 	clusters []Cluster
 }
@@ -64,16 +65,16 @@ func (s session) withAccount(ctx context.Context) (clusters []Cluster, err error
 	if s.account == "" {
 		return s.clusters, nil
 	}
-	err = s.each(ctx, func(c Cluster, snapshot *report.Snapshot) error {
+	err = s.each(ctx, func(c Cluster, snapshot *store.Snapshot) error {
 		_, err := snapshot.Account(ctx, s.account)
-		if errors.Is(err, report.ErrNotFound) {
+		if errors.Is(err, store.ErrNotFound) {
 			return nil
 		}
 		clusters = append(clusters, c)
 		return err
 	})
 	if err == nil && len(clusters) == 0 {
-		err = report.AccountNotFound(s.account)
+		err = store.AccountNotFound(s.account)
 	}
 	return clusters, err
 }
@@ -84,7 +85,7 @@ func (s session) checkNamespaces(ctx context.Context, warn func(string)) error {
 		return nil
 	}
 	var recorded []string
-	err := s.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error {
+	err := s.each(ctx, func(_ Cluster, snapshot *store.Snapshot) error {
 		names, err := snapshot.RecordedNamespaces(ctx)
 		recorded = append(recorded, names...)
 		return err
@@ -97,7 +98,7 @@ func (s session) checkNamespaces(ctx context.Context, warn func(string)) error {
 
 // each calls read with a snapshot of one cluster after the other. It continues after a
 // refusal, and returns the blockers of all clusters.
-func (s session) each(ctx context.Context, read func(Cluster, *report.Snapshot) error) error {
+func (s session) each(ctx context.Context, read func(Cluster, *store.Snapshot) error) error {
 	var blockers []bill.Blocker
 	for _, c := range s.clusters {
 		snapshot, err := s.snapshot(ctx, c)
@@ -116,12 +117,12 @@ func (s session) each(ctx context.Context, read func(Cluster, *report.Snapshot) 
 	return bill.Refuse(blockers...)
 }
 
-func (s session) snapshot(ctx context.Context, c Cluster) (*report.Snapshot, error) {
+func (s session) snapshot(ctx context.Context, c Cluster) (*store.Snapshot, error) {
 	if err := (server{Name: c.Server}).use(ctx, s.tx); err != nil {
 		return nil, err
 	}
-	store := report.Store{ClusterID: c.ID, Foreign: true}
-	return store.Within(ctx, s.tx, s.scope)
+	db := store.Store{ClusterID: c.ID, Foreign: true}
+	return db.Within(ctx, s.tx, s.scope)
 }
 
 // GroupedBill returns the entries of all selected clusters grouped by q.By. The summary's
@@ -138,8 +139,8 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 	q.Account = s.account
 	b := report.GroupedBill{Summary: report.Summary{Account: q.Account, From: q.Period.From, To: q.Period.To, Accrued: q.Accrued}, Items: bill.NewGrouping(q.By)}
 	if slices.Contains(q.By, bill.ByMonth) { // A month that one cluster has dropped is left out for all.
-		err := s.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error {
-			months, err := snapshot.Months(ctx, q)
+		err := s.each(ctx, func(_ Cluster, snapshot *store.Snapshot) error {
+			months, err := report.ReadMonths(ctx, snapshot, q)
 			if err == nil {
 				b.Months = b.Months.Merge(months)
 			}
@@ -150,14 +151,14 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 		}
 	}
 	var names []string
-	err := s.each(ctx, func(c Cluster, snapshot *report.Snapshot) error {
+	err := s.each(ctx, func(c Cluster, snapshot *store.Snapshot) error {
 		closed, err := snapshot.Closed(ctx, q.Period)
 		if err != nil {
 			return err
 		}
 		b.Closed = closed && (b.Closed || names == nil)
 		names = append(names, c.Name)
-		return snapshot.Entries(ctx, q, b.Months.SkipDropped(func(e bill.Entry, provisional bill.Micros) error {
+		return report.Entries(ctx, snapshot, q, b.Months.SkipDropped(func(e bill.Entry, provisional bill.Micros) error {
 			e.Version.Cluster = c.Name
 			return errors.Join(b.Add(e, provisional), b.Items.Add(e))
 		}))
@@ -185,8 +186,8 @@ func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []s
 			return err
 		}
 		first := true
-		return session.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error {
-			last, err := statements.LastClosed(ctx, snapshot)
+		return session.each(ctx, func(_ Cluster, snapshot *store.Snapshot) error {
+			last, err := snapshot.LastClosed(ctx)
 			if err != nil {
 				return err
 			}
@@ -196,14 +197,14 @@ func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []s
 			}
 			own, err := statements.List(ctx, snapshot, f)
 			all = append(all, own...)
-			if errors.Is(err, report.ErrNotFound) { // Another cluster may have the number.
+			if errors.Is(err, store.ErrNotFound) { // Another cluster may have the number.
 				return nil
 			}
 			return err
 		})
 	})
 	if err == nil && f.Number != "" && len(all) == 0 {
-		err = fmt.Errorf("statement %q %w", f.Number, report.ErrNotFound)
+		err = fmt.Errorf("statement %q %w", f.Number, store.ErrNotFound)
 	}
 	if err == nil {
 		err = refuseSharedNumbers(all)
@@ -246,7 +247,7 @@ func (s Selection) Export(ctx context.Context, q export.Request, w io.Writer) (r
 		if err := session.refuseSharedIDs(); err != nil {
 			return err
 		}
-		return session.each(ctx, func(_ Cluster, snapshot *report.Snapshot) error { return file.Append(ctx, snapshot) })
+		return session.each(ctx, func(_ Cluster, snapshot *store.Snapshot) error { return file.Append(ctx, snapshot) })
 	})
 	if err != nil {
 		return 0, err

@@ -9,7 +9,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/cascade"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
@@ -43,8 +43,8 @@ type Impact struct {
 
 // PreviewDeletion returns what deleting Subscriptions at now would deactivate, and
 // changes nothing. Each is a uid or NAMESPACE/NAME in the snapshot's scope; otherwise it
-// returns a *bill.InputError or report.ErrNotFound.
-func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *report.Snapshot, now time.Time, subscriptions []string) (Impact, error) {
+// returns a *bill.InputError or store.ErrNotFound.
+func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *store.Snapshot, now time.Time, subscriptions []string) (Impact, error) {
 	s, err := loadState(ctx, from, snapshot)
 	if err != nil {
 		return Impact{}, err
@@ -90,7 +90,7 @@ func PreviewDeletion(ctx context.Context, from client.Reader, snapshot *report.S
 	return impact, nil
 }
 
-func (i *Impact) addLater(all []Rescheduling, scope report.Scope) {
+func (i *Impact) addLater(all []Rescheduling, scope store.Scope) {
 	for _, r := range all {
 		if scope.Contains(r.Namespace) {
 			i.Later = append(i.Later, r)

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 	"github.com/provider-finops/provider-finops/internal/core/billing/timeline"
@@ -30,7 +30,7 @@ const (
 type PlanRequest struct {
 	From, To []string
 	At, Now  time.Time
-	Scope    report.Scope
+	Scope    store.Scope
 }
 
 // A PlanChange is the manifests that carry out a PlanRequest, and their effect.
@@ -73,7 +73,7 @@ func ChangePlan(ctx context.Context, from client.Reader, q PlanRequest) (_ PlanC
 	if err := p.resolveOfferings(); err != nil {
 		return PlanChange{}, err
 	}
-	if p.subscriptions, err = Subscriptions(ctx, from, report.Scope{}); err != nil {
+	if p.subscriptions, err = Subscriptions(ctx, from, store.Scope{}); err != nil {
 		return PlanChange{}, err
 	}
 	p.index()

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
@@ -20,12 +20,12 @@ import (
 type records struct {
 	rules    gate.Rules
 	hasRules bool
-	restores report.Restores
+	restores store.Restores
 	terms    map[string]gate.Recorded // By the Subscription's original uid.
 	removed  map[ref.Key]ref.Key      // The parents of ancestors that no longer exist.
 }
 
-func (r *records) load(ctx context.Context, s *report.Snapshot) (err error) {
+func (r *records) load(ctx context.Context, s *store.Snapshot) (err error) {
 	if r.rules, r.hasRules, err = s.Rules(ctx); err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (r *records) load(ctx context.Context, s *report.Snapshot) (err error) {
 	return nil
 }
 
-func recordedOfferings(ctx context.Context, s *report.Snapshot, of []postgres.LatestSubscription) (map[string]gate.Recorded, error) {
+func recordedOfferings(ctx context.Context, s *store.Snapshot, of []postgres.LatestSubscription) (map[string]gate.Recorded, error) {
 	keys := map[postgres.OfferingKey]bool{}
 	for _, row := range of {
 		if row.OfferingUID != "" {

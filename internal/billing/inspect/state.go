@@ -11,7 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
@@ -27,13 +27,13 @@ type state struct {
 	feeCurrency   string
 }
 
-func loadState(ctx context.Context, from client.Reader, snapshot *report.Snapshot) (*state, error) {
+func loadState(ctx context.Context, from client.Reader, snapshot *store.Snapshot) (*state, error) {
 	s := &state{}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.load(ctx, snapshot) })
 	group.Go(func() error { return s.loadPrices(ctx, from) })
 	group.Go(func() (err error) {
-		s.subscriptions, err = Subscriptions(ctx, from, report.Scope{})
+		s.subscriptions, err = Subscriptions(ctx, from, store.Scope{})
 		return err
 	})
 	return s, group.Wait()

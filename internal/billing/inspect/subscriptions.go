@@ -13,12 +13,12 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects/legacyref"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // Subscriptions lists the Subscriptions in scope.
-func Subscriptions(ctx context.Context, from client.Reader, scope report.Scope) ([]v1alpha1.Subscription, error) {
+func Subscriptions(ctx context.Context, from client.Reader, scope store.Scope) ([]v1alpha1.Subscription, error) {
 	namespaces := scope.Namespaces
 	if scope.All() {
 		namespaces = []string{metav1.NamespaceAll}
@@ -55,7 +55,7 @@ func condition(conditions []metav1.Condition, conditionType string) metav1.Condi
 }
 
 // find returns the index of the Subscription that a uid or NAMESPACE/NAME refers to.
-func find(all []v1alpha1.Subscription, scope report.Scope, restores report.Restores, subscription string) (int, error) {
+func find(all []v1alpha1.Subscription, scope store.Scope, restores store.Restores, subscription string) (int, error) {
 	want, err := bill.ParseReference(subscription)
 	if err != nil {
 		return 0, err
@@ -67,5 +67,5 @@ func find(all []v1alpha1.Subscription, scope report.Scope, restores report.Resto
 			return i, nil
 		}
 	}
-	return 0, fmt.Errorf("subscription %q %w", subscription, report.ErrNotFound)
+	return 0, fmt.Errorf("subscription %q %w", subscription, store.ErrNotFound)
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
@@ -38,8 +38,8 @@ type Node struct {
 }
 
 // Tree returns the Subscriptions in scope, depth first. A uid or NAMESPACE/NAME in
-// root selects a subtree; restores may be nil. It can return report.ErrNotFound.
-func Tree(ctx context.Context, from client.Reader, scope report.Scope, restores report.Restores, root string) ([]Node, error) {
+// root selects a subtree; restores may be nil. It can return store.ErrNotFound.
+func Tree(ctx context.Context, from client.Reader, scope store.Scope, restores store.Restores, root string) ([]Node, error) {
 	items, err := Subscriptions(ctx, from, scope)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -18,7 +19,7 @@ import (
 type builder struct {
 	*table
 
-	snap  *report.Snapshot
+	snap  *store.Snapshot
 	query Query
 	now   time.Time
 	first time.Time // The hour of the cluster's first record.
@@ -30,7 +31,7 @@ type builder struct {
 }
 
 // Build computes the report. Its errors include those of [Query.Check] and Snapshot.Entries.
-func Build(ctx context.Context, snap *report.Snapshot, q Query, now time.Time) (Report, error) {
+func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (Report, error) {
 	if !snap.Scope.All() || snap.Scope.AccountUID != "" {
 		return Report{}, bill.Invalidf("the margin is that of the whole cluster: select no namespace or account, and group by them instead")
 	}
@@ -47,7 +48,7 @@ func Build(ctx context.Context, snap *report.Snapshot, q Query, now time.Time) (
 	}
 	if err == nil && q.ByCustomer() {
 		if b.versions, err = snap.Versions(ctx, nil); err == nil && slices.Contains(q.By, bill.ByAccount) {
-			b.contracts, err = snap.NewContracts(ctx, nil)
+			b.contracts, err = report.NewContracts(ctx, snap, nil)
 		}
 	}
 	for from := q.Period.From; err == nil && from.Before(q.Period.To); from = bill.MonthOf(from).To {
@@ -67,7 +68,7 @@ func Build(ctx context.Context, snap *report.Snapshot, q Query, now time.Time) (
 func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 	month := bill.MonthOf(p.From)
 	q := report.Query{Period: p, By: slices.DeleteFunc(slices.Clone(b.query.By), func(key bill.Key) bool { return key == bill.ByMonth }), Accrued: b.query.Accrued, Now: b.now}
-	err := b.snap.Entries(ctx, q, func(e bill.Entry, provisional bill.Micros) error { return b.addRevenue(month, e, provisional) })
+	err := report.Entries(ctx, b.snap, q, func(e bill.Entry, provisional bill.Micros) error { return b.addRevenue(month, e, provisional) })
 	if p.From.Before(b.first) {
 		p.From = b.first
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -37,7 +38,7 @@ type CreditBalance struct {
 
 // AccountSummaries returns the accounts that exist, by uid, as they stand in the current month.
 // The Snapshot must have no scope. Without accounts it runs one statement.
-func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map[string]*AccountSummary, error) {
+func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Period) (map[string]*AccountSummary, error) {
 	accounts, err := s.Accounts(ctx)
 	all := map[string]*AccountSummary{}
 	for _, a := range accounts {
@@ -49,7 +50,7 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 		return all, err
 	}
 	ignore := func(bill.Entry) error { return nil }
-	r, err := s.sumAccounts(ctx, month, all, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, ignore, true)
+	r, err := sumAccounts(ctx, s, month, all, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, ignore, true)
 	if err != nil {
 		return nil, err
 	}
@@ -57,8 +58,8 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 		return nil, err
 	}
 	last := bill.MonthOf(month.From.AddDate(0, -1, 0))
-	if !last.From.Before(r.contracts.closes.firstOpen()) {
-		_, err = s.sumAccounts(ctx, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, ignore, false)
+	if !last.From.Before(r.contracts.closes.FirstOpen()) {
+		_, err = sumAccounts(ctx, s, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, ignore, false)
 		return all, err
 	}
 	for _, a := range all {
@@ -75,10 +76,10 @@ func (s *Snapshot) AccountSummaries(ctx context.Context, month bill.Period) (map
 
 // sumAccounts adds a month's entries to the selected sums of each account, and passes the rest to
 // others, which may read only their namespace and account.
-func (s *Snapshot) sumAccounts(
-	ctx context.Context, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
+func sumAccounts(
+	ctx context.Context, s *store.Snapshot, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
 ) (*entryReader, error) {
-	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: month.From}, nil)
+	r, err := newEntryReader(ctx, s, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: month.From}, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unique"
 
 	"github.com/jackc/pgx/v5"
 
@@ -15,56 +16,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 )
-
-// Accounts returns the newest version of each BillingAccount, including deleted ones, in the
-// order in which they were recorded. It ignores the scope.
-func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
-	versions, err := postgres.BillingAccounts.Latest(ctx, s.Tx, s.ClusterID)
-	accounts := make([]contract.Account, len(versions))
-	for i, v := range versions {
-		a := &accounts[i]
-		if err := json.Unmarshal(v.Spec, a); err != nil {
-			return nil, fmt.Errorf("cannot read BillingAccount %s: %w", v.Name, err)
-		}
-		a.UID = v.UID
-		a.Name = v.Name
-		a.CreatedAt = v.CreatedAt
-		a.DeletedAt = v.DeletedAt
-	}
-	return accounts, err
-}
-
-// Account returns the BillingAccount that has a name, or else the last one that had it. It
-// returns ErrNotFound if there is none.
-func (s *Snapshot) Account(ctx context.Context, name string) (contract.Account, error) {
-	all, err := s.Accounts(ctx)
-	all = slices.DeleteFunc(all, func(a contract.Account) bool {
-		return a.Name != name || s.Scope.AccountUID != "" && (a.UID != s.Scope.AccountUID || !a.DeletedAt.IsZero())
-	})
-	if i := slices.IndexFunc(all, func(a contract.Account) bool { return a.DeletedAt.IsZero() }); i >= 0 {
-		return all[i], nil
-	}
-	if len(all) == 0 {
-		return contract.Account{}, cmp.Or(err, AccountNotFound(name))
-	}
-	return all[len(all)-1], nil
-}
-
-// AccountNotFound returns the ErrNotFound for a BillingAccount.
-func AccountNotFound(name string) error { return fmt.Errorf("BillingAccount %q %w", name, ErrNotFound) }
-
-// WithoutAccounts returns a Snapshot that is limited to all recorded namespaces, and therefore
-// has no statement or line of an account. It returns s if the cluster has never had an account.
-// The Snapshot must be that of the whole cluster.
-func (s *Snapshot) WithoutAccounts(ctx context.Context) (*Snapshot, error) {
-	used, err := postgres.One[bool](ctx, s.Tx, s.Query("the accounts", "SELECT EXISTS (SELECT FROM billing_accounts WHERE cluster_id = @cluster_id)", nil))
-	if err != nil || !used {
-		return s, err
-	}
-	limited := *s
-	limited.Scope.Namespaces, err = postgres.All[string](ctx, s.Tx, s.Query("the namespaces", "SELECT DISTINCT namespace FROM subscriptions WHERE cluster_id = @cluster_id", nil))
-	return &limited, err
-}
 
 // A party is a Subscription as contracts see it.
 type party struct {
@@ -97,11 +48,11 @@ func (c *Contracts) readParties(ctx context.Context) error {
 		}
 		p := c.parties[r.UID]
 		if p == nil {
-			p = &party{namespace: intern(r.Namespace + "/" + r.NamespaceUID)}
+			p = &party{namespace: unique.Make(r.Namespace + "/" + r.NamespaceUID).Value()}
 			c.parties[r.UID] = p
 		}
-		p.offering = intern(r.Offering)
-		p.offeringUID = intern(cmp.Or(r.OfferingUID, p.offeringUID))
+		p.offering = unique.Make(r.Offering).Value()
+		p.offeringUID = unique.Make(cmp.Or(r.OfferingUID, p.offeringUID)).Value()
 		p.deactivatedAt = r.DeactivatedAt
 		// A collector cannot read namespaces, and a deleted namespace has no labels.
 		if len(labels) > 0 {
@@ -126,9 +77,9 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 	if m := c.months[month.String()]; m != nil {
 		return m, nil
 	}
-	m := &membership{closed: month.From.Before(c.closes.firstOpen()), shared: map[string][]*contract.Account{}}
+	m := &membership{closed: month.From.Before(c.closes.FirstOpen()), shared: map[string][]*contract.Account{}}
 	m.Record = contract.Record{Period: month, Members: map[string]string{}}
-	recorded := m.closed && c.closes.covering(month).Period.Equal(month.From)
+	recorded := m.closed && c.closes.Covering(month).Period.Equal(month.From)
 	if m.closed {
 		record, err := c.readRecord(ctx, month)
 		if err != nil {
@@ -248,7 +199,7 @@ func (c *Contracts) MinimumMonths(before time.Time) (starts []time.Time) {
 	}
 	for i := range c.accounts {
 		a := &c.accounts[i]
-		first := slices.MaxFunc([]time.Time{a.CreatedAt, c.closes.firstOpen()}, time.Time.Compare)
+		first := slices.MaxFunc([]time.Time{a.CreatedAt, c.closes.FirstOpen()}, time.Time.Compare)
 		for month := bill.MonthOf(first); a.Minimum != nil && month.From.Before(before) && a.ExistedAtEndOf(month); month = bill.MonthOf(month.To) {
 			if a.OwesMinimum(month) && !slices.ContainsFunc(starts, month.From.Equal) {
 				starts = append(starts, month.From)

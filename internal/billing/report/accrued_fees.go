@@ -11,6 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/accrual"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -27,7 +28,7 @@ type subscriptionFee struct {
 
 // A feeSum is a row of fee_sums.sql.
 type feeSum struct {
-	monthHours
+	store.MonthHours
 
 	UID, Currency   string
 	Final, HasTicks bool
@@ -38,7 +39,7 @@ type feeSums []feeSum
 
 // currency returns that of the charge that is due at a time or, if there is none yet, of the latest.
 func (all feeSums) currency(due time.Time) string {
-	if i := slices.IndexFunc(all, func(s feeSum) bool { return s.has(due.Add(-time.Second)) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(s feeSum) bool { return s.Has(due.Add(-time.Second)) }); i >= 0 {
 		return all[i].Currency
 	}
 	if len(all) == 0 {
@@ -72,7 +73,7 @@ func (r *entryReader) readFees(ctx context.Context) (map[string]*subscriptionFee
 
 // readFeeSums returns the sums from a month on, by uid.
 func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[string]feeSums, error) {
-	closed, err := r.snapshot.closes(ctx)
+	closed, err := r.snapshot.Closes(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -82,13 +83,13 @@ func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[str
 		s := *row
 		s.Hours.Bytes = slices.Clone(s.Hours.Bytes)
 		if s.Currency == "" || s.Currency == bill.UnknownCurrency {
-			s.Currency = cmp.Or(closed.covering(bill.MonthOf(s.Month)).AssumedCurrency, bill.UnknownCurrency)
+			s.Currency = cmp.Or(closed.Covering(bill.MonthOf(s.Month)).AssumedCurrency, bill.UnknownCurrency)
 		}
 		sums[s.UID] = append(sums[s.UID], s)
 		return nil
 	})
 	for _, own := range sums {
-		slices.SortFunc(own, func(a, b feeSum) int { return a.lastHour().Compare(b.lastHour()) })
+		slices.SortFunc(own, func(a, b feeSum) int { return a.LastHour().Compare(b.LastHour()) })
 	}
 	return sums, err
 }
@@ -103,7 +104,7 @@ type offeringFee struct {
 }
 
 // offeringFees returns the fee of each Offering's newest version, or nil if it has none.
-func (s *Snapshot) offeringFees(ctx context.Context) (map[offeringRef]*offeringFee, error) {
+func offeringFees(ctx context.Context, s *store.Snapshot) (map[offeringRef]*offeringFee, error) {
 	type row struct {
 		Namespace, Name, UID, Currency string
 		Fee                            *v1alpha1.SubscriptionFee
@@ -133,7 +134,7 @@ func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums)
 		Released             bool
 		Namespace, Name, UID string // Of the Offering.
 	}
-	offerings, err := r.snapshot.offeringFees(ctx)
+	offerings, err := offeringFees(ctx, r.snapshot)
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +187,7 @@ func (r *entryReader) readFeeProgress(ctx context.Context, sums map[string]feeSu
 			continue
 		}
 		latest := &sums[uid][len(sums[uid])-1]
-		switch start := latest.lastHour(); {
+		switch start := latest.LastHour(); {
 		case start.Before(fee.FinalEnd):
 		case latest.Final: // After the watermark, this is a closing fee.
 			fee.FinalEnd = start.Add(hour.Length)

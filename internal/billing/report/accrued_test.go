@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -17,8 +18,8 @@ func wantAccrued(t *testing.T, db *billingtest.DB, q report.Query, want map[stri
 	t.Helper()
 	got := map[string]bill.Micros{}
 	q.Accrued = true
-	err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
-		return s.Entries(t.Context(), q, func(e bill.Entry, _ bill.Micros) error {
+	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		return report.Entries(t.Context(), s, q, func(e bill.Entry, _ bill.Micros) error {
 			name := e.Version.Account
 			if name == "" {
 				name = e.Version.Namespace
@@ -67,13 +68,13 @@ func TestContractsApplyToAccruedFees(t *testing.T) {
 	wantAccrued(t, db, part, map[string]bill.Micros{"discount EUR": 33_750_000})
 
 	// A Subscription's budget has accrued fees but no contract, and an account's amount the reverse.
-	err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		uid := running["minimum"].UID
-		checks, err := s.CheckBudgets(t.Context(), january, map[string]bill.Budget{uid: {Amount: 1000e6, Currency: "EUR"}})
+		checks, err := report.CheckBudgets(t.Context(), s, january, map[string]bill.Budget{uid: {Amount: 1000e6, Currency: "EUR"}})
 		if got := checks[uid].Actual; got != 450e6 || err != nil {
 			t.Errorf("the budget counts %d (%v), want 450.00", got, err)
 		}
-		month, err := s.Spending(t.Context(), january)
+		month, err := report.Spending(t.Context(), s, january)
 		got := map[string]bill.Micros{}
 		for _, a := range month.Accounts {
 			got[a.Name] = a.Cost["EUR"]

@@ -32,11 +32,11 @@ func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more
 	if err != nil {
 		return err
 	}
-	changed, _, err := r.snapshot.changedMonths(ctx, r.contracts.closes, true)
+	changed, _, err := changedMonths(ctx, r.snapshot, r.contracts.closes, true)
 	if err != nil {
 		return err
 	}
-	charged, err := r.snapshot.summedMonths(ctx, r.query.Period)
+	charged, err := summedMonths(ctx, r.snapshot, r.query.Period)
 	if err != nil {
 		return err
 	}

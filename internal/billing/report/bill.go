@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -136,12 +137,12 @@ func (o ownSums) clone() ownSums {
 	return copied
 }
 
-// Bill returns the selected entries as a tree. Its errors are those of Entries.
-func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
+// ReadBill returns the selected entries as a tree. Its errors are those of Entries.
+func ReadBill(ctx context.Context, s *store.Snapshot, q Query) (Bill, error) {
 	actual := ownSums{}
 	expected := ownSums{}
 	accounts := accountItems{}
-	r, err := s.selectEntries(ctx, q)
+	r, err := selectEntries(ctx, s, q)
 	if err != nil {
 		return Bill{}, err
 	}
@@ -178,9 +179,9 @@ func (s *Snapshot) Bill(ctx context.Context, q Query) (Bill, error) {
 	return b, err
 }
 
-// GroupedBill returns the selected entries grouped by q.By.
-func (s *Snapshot) GroupedBill(ctx context.Context, q Query) (GroupedBill, error) {
-	r, err := s.selectEntries(ctx, q)
+// ReadGroupedBill returns the selected entries grouped by q.By.
+func ReadGroupedBill(ctx context.Context, s *store.Snapshot, q Query) (GroupedBill, error) {
+	r, err := selectEntries(ctx, s, q)
 	if err != nil {
 		return GroupedBill{}, err
 	}

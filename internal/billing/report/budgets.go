@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -20,13 +21,13 @@ type BudgetCheck struct {
 // CheckBudgets compares a month with budgets, which are keyed by Subscription uid. It
 // omits the budgets of Subscriptions that are out of scope. The number of statements does
 // not depend on the number of budgets.
-func (s *Snapshot) CheckBudgets(ctx context.Context, month bill.Period, budgets map[string]bill.Budget) (map[string]BudgetCheck, error) {
+func CheckBudgets(ctx context.Context, s *store.Snapshot, month bill.Period, budgets map[string]bill.Budget) (map[string]BudgetCheck, error) {
 	all, err := s.Subtree(ctx, "")
 	if err != nil {
 		return nil, err
 	}
 	covered := bill.Covered(all, budgets)
-	r, err := s.newEntryReader(ctx, Query{Period: month}, uidsOf(covered))
+	r, err := newEntryReader(ctx, s, Query{Period: month}, store.UIDsOf(covered))
 	if err != nil {
 		return nil, err
 	}

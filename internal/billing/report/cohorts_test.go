@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -54,11 +55,11 @@ func wantGroupsOfEntries(t *testing.T, db *billingtest.DB, q report.Query) {
 	t.Helper()
 	var got report.GroupedBill
 	want, provisional := bill.NewGrouping(q.By), bill.Sums{}
-	err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
-		if got, err = s.GroupedBill(t.Context(), q); err != nil {
+	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
+		if got, err = report.ReadGroupedBill(t.Context(), s, q); err != nil {
 			return err
 		}
-		return s.Entries(t.Context(), q, func(e bill.Entry, part bill.Micros) error {
+		return report.Entries(t.Context(), s, q, func(e bill.Entry, part bill.Micros) error {
 			_ = provisional.Add(e.Currency, part)
 			return want.Add(e)
 		})

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -38,7 +39,7 @@ func (c Comparison) Diff(read func(Query) (GroupedBill, error)) (bill.Diff, erro
 	diff, err := Compare(c.Before, c.After, func(p bill.Period) (GroupedBill, error) {
 		b, err := read(Query{Period: p, By: c.By, Accrued: c.Accrued || c.SameDays, ChargesOnly: c.SameDays, Now: c.Now})
 		for _, month := range b.Months.Dropped() { // A missing month would read as a change.
-			err = errors.Join(err, bill.Refuse(droppedBlocker(month, "charges")))
+			err = errors.Join(err, bill.Refuse(store.DroppedBlocker(month, "charges")))
 		}
 		return b, err
 	})

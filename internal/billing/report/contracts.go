@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -23,8 +24,8 @@ import (
 // Contracts reads the inputs of [settlement.Settle] for monthly terms and accounts. In a
 // Snapshot with a scope, only the resulting lines without an AccountUID are valid.
 type Contracts struct {
-	snapshot *Snapshot
-	closes   closes
+	snapshot *store.Snapshot
+	closes   store.Closes
 
 	accounts     []contract.Account
 	byUID        map[string]*contract.Account
@@ -41,12 +42,12 @@ type Contracts struct {
 
 // NewContracts returns nil if the cluster has never had an account or monthly terms, and the
 // proposed Offerings have none. Those are keyed by NAMESPACE/NAME.
-func (s *Snapshot) NewContracts(ctx context.Context, proposed map[string]contract.Pricing) (*Contracts, error) {
-	return s.newContracts(ctx, proposed, true)
+func NewContracts(ctx context.Context, s *store.Snapshot, proposed map[string]contract.Pricing) (*Contracts, error) {
+	return newContracts(ctx, s, proposed, true)
 }
 
 // newContracts is like NewContracts. Unless anyAccount is set, it ignores accounts that never had terms.
-func (s *Snapshot) newContracts(ctx context.Context, proposed map[string]contract.Pricing, anyAccount bool) (*Contracts, error) {
+func newContracts(ctx context.Context, s *store.Snapshot, proposed map[string]contract.Pricing, anyAccount bool) (*Contracts, error) {
 	used, err := postgres.One[bool](ctx, s.Tx, s.Query("the contracts", sqlFile("has_contracts"), pgx.NamedArgs{"any_account": anyAccount}))
 	c := &Contracts{
 		snapshot: s, byUID: map[string]*contract.Account{}, parties: map[string]*party{}, latestLabels: map[string]map[string]string{},
@@ -72,7 +73,7 @@ func (s *Snapshot) newContracts(ctx context.Context, proposed map[string]contrac
 		return c.addTerms(t.Rerating, t.Offering, t.Pricing)
 	})
 	if err == nil {
-		c.closes, err = s.closes(ctx)
+		c.closes, err = s.Closes(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -99,8 +100,8 @@ func (c *Contracts) addTerms(reratingID, offering string, pricing contract.Prici
 
 // Charges returns a reader that adds up the quantities that monthly terms need. A nil
 // Contracts needs none.
-func (c *Contracts) Charges(s *Snapshot) ChargeReader {
-	r := ChargeReader{Snapshot: s}
+func (c *Contracts) Charges(s *store.Snapshot) store.ChargeReader {
+	r := store.ChargeReader{Snapshot: s}
 	if c == nil || len(c.distinct) == 0 {
 		return r
 	}
@@ -114,7 +115,7 @@ func (c *Contracts) Charges(s *Snapshot) ChargeReader {
 // AsOf forgets the closes after a month, so that its close can be verified.
 func (c *Contracts) AsOf(closed bill.Period) {
 	if c != nil {
-		c.closes = slices.DeleteFunc(c.closes, func(m closedMonth) bool { return m.Period.After(closed.From) })
+		c.closes = slices.DeleteFunc(c.closes, func(m store.Close) bool { return m.Period.After(closed.From) })
 		c.records = recordIndex{}
 	}
 }
@@ -125,7 +126,7 @@ type MonthQuery struct {
 
 	// Charges are the month's charges. If nil, they are read: for the Subscriptions in UIDs,
 	// or all, and through each one's hour in Through, or all.
-	Charges []ChargeSum
+	Charges []store.ChargeSum
 	UIDs    []string
 	Through map[string]time.Time
 
@@ -175,7 +176,7 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 	if err != nil {
 		return err
 	}
-	assumed := cmp.Or(c.closes.covering(q.Period).AssumedCurrency, q.AssumedCurrency)
+	assumed := cmp.Or(c.closes.Covering(q.Period).AssumedCurrency, q.AssumedCurrency)
 	month.Base = slices.Grow(month.Base, len(q.Charges))
 	for i := range q.Charges {
 		if q.Charges[i].Final || !q.AsCharged {
@@ -200,7 +201,7 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 func (c *Contracts) layers(ctx context.Context, month *settlement.Contract, recorded bool) (layers []*rerating.Layer, err error) {
 	read := c.snapshot.Reratings
 	if recorded {
-		read = c.snapshot.allReratings
+		read = c.snapshot.AllReratings
 	}
 	all, err := read(ctx, month.Period)
 	inEffect := []string{}
@@ -318,8 +319,8 @@ func (c *Contracts) balances(ctx context.Context) (map[contract.CreditKey]money.
 // be empty, are from a Settler, and last is the open month.
 func (c *Contracts) Attach(ctx context.Context, months []settlement.Month, last MonthQuery) (all []settlement.Month, dropped []bill.Period, err error) {
 	var periods []bill.Period
-	if last.Period.From.Equal(c.closes.firstOpen()) || last.Through != nil {
-		if periods, dropped, err = c.snapshot.changedMonths(ctx, c.closes, true); err != nil {
+	if last.Period.From.Equal(c.closes.FirstOpen()) || last.Through != nil {
+		if periods, dropped, err = changedMonths(ctx, c.snapshot, c.closes, true); err != nil {
 			return nil, nil, err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
@@ -27,7 +28,7 @@ type datedMember struct {
 type schedule map[string]timeline.Outcome
 
 // schedule replays the dates of all families, because relatives can be out of scope.
-func (s *Snapshot) schedule(ctx context.Context) (schedule, error) {
+func readSchedule(ctx context.Context, s *store.Snapshot) (schedule, error) {
 	rows, err := postgres.All[datedMember](ctx, s.Tx, s.Query("the start and end dates", sqlFile("dated_families"), nil))
 	if err != nil || len(rows) == 0 {
 		return schedule{}, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
@@ -20,7 +21,7 @@ type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
 
-	// Account is the name of a BillingAccount, as for [Snapshot.Account]. What follows from an
+	// Account is the name of a BillingAccount, as for [store.Snapshot.Account]. What follows from an
 	// account's contract is on its bill and the cluster's, but not on those of namespaces.
 	Account string
 
@@ -65,9 +66,9 @@ func (q Query) CheckForecast(now time.Time) error {
 // Entries calls visit with sums of the selected entries, in no order. provisional is
 // the part of the amount that may still change. visit must not use the Snapshot.
 // Entries returns the errors of Resolve, and that of RequireRetained unless the stored sums
-// stand for the dropped charges. By month, it leaves out such months instead; see [Snapshot.Months].
-func (s *Snapshot) Entries(ctx context.Context, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
-	r, err := s.selectEntries(ctx, q)
+// stand for the dropped charges. By month, it leaves out such months instead; see [ReadMonths].
+func Entries(ctx context.Context, s *store.Snapshot, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
+	r, err := selectEntries(ctx, s, q)
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,7 @@ func (s *Snapshot) Entries(ctx context.Context, q Query, visit func(e bill.Entry
 
 // An entryReader reads the entries of some Subscriptions.
 type entryReader struct {
-	snapshot *Snapshot
+	snapshot *store.Snapshot
 	query    Query
 	uids     []string // Nil selects all.
 	versions map[int64]*bill.Version
@@ -103,20 +104,20 @@ type entryReader struct {
 
 type entryVisitor = func(e bill.Entry, provisional bill.Micros) error
 
-func (s *Snapshot) selectEntries(ctx context.Context, q Query) (*entryReader, error) {
+func selectEntries(ctx context.Context, s *store.Snapshot, q Query) (*entryReader, error) {
 	uids, err := s.UIDs(ctx, q.Subscription)
 	if err != nil {
 		return nil, err
 	}
-	months, err := s.Months(ctx, q)
+	months, err := ReadMonths(ctx, s, q)
 	if err == nil && months == nil {
-		err = s.requireSummed(ctx, q, q.Period)
+		err = requireSummed(ctx, s, q, q.Period)
 	}
 	if err != nil {
 		return nil, err
 	}
 	q.Period = months.retained(q.Period)
-	r, err := s.newEntryReader(ctx, q, uids)
+	r, err := newEntryReader(ctx, s, q, uids)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +125,7 @@ func (s *Snapshot) selectEntries(ctx context.Context, q Query) (*entryReader, er
 	return r, nil
 }
 
-func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (*entryReader, error) {
+func newEntryReader(ctx context.Context, s *store.Snapshot, q Query, uids []string) (*entryReader, error) {
 	versions, err := s.Versions(ctx, q.By)
 	if err != nil {
 		return nil, err
@@ -134,7 +135,7 @@ func (s *Snapshot) newEntryReader(ctx context.Context, q Query, uids []string) (
 	if q.Accrued {
 		r.query.Period.From = bill.MonthOf(q.Period.From).From
 	}
-	if r.contracts, err = s.newContracts(ctx, nil, r.namesAccounts()); err != nil || q.Account == "" {
+	if r.contracts, err = newContracts(ctx, s, nil, r.namesAccounts()); err != nil || q.Account == "" {
 		return r, err
 	}
 	return r, r.selectAccount(ctx)

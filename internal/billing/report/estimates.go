@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -29,7 +30,7 @@ type estimate struct {
 	months    []settlement.Month
 	result    settlement.Result
 
-	charges   []ChargeSum       // Of the last month.
+	charges   []store.ChargeSum // Of the last month.
 	projected []settlement.Line // What a forecast expects of it beyond the final charges.
 	bound     map[string]bool   // If not nil, charges and projected have only these uids.
 }
@@ -52,7 +53,7 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) err
 	if p := r.estimatedPeriod(); !p.From.Before(p.To) {
 		return nil
 	}
-	settler, err := r.snapshot.NewSettler(ctx, r.uids, r.versions)
+	settler, err := NewSettler(ctx, r.snapshot, r.uids, r.versions)
 	if err != nil || settler == nil && r.contracts == nil {
 		return err
 	}
@@ -100,12 +101,12 @@ func (r *entryReader) visitLines(lines []settlement.Line, visit func(bill.Entry)
 
 // readMonths sets the inputs of the estimate. settler is nil if no idle cost is shared.
 func (r *entryReader) readMonths(ctx context.Context, settler *Settler) error {
-	all, err := r.snapshot.closes(ctx)
+	all, err := r.snapshot.Closes(ctx)
 	if err != nil {
 		return err
 	}
 	open, err := r.monthsToEstimate(ctx, all)
-	r.estimate.firstOpen = all.firstOpen()
+	r.estimate.firstOpen = all.FirstOpen()
 	for i := 0; err == nil && i < len(open); i++ {
 		var months []settlement.Month
 		if months, err = settler.withChanged(ctx, open[i]); err == nil && r.contracts != nil {
@@ -122,7 +123,7 @@ func (t *Settler) withChanged(ctx context.Context, month bill.Period) (months []
 	if t == nil {
 		return nil, nil
 	}
-	if month.From.Equal(t.closes.firstOpen()) {
+	if month.From.Equal(t.closes.FirstOpen()) {
 		if months, _, err = t.Changed(ctx); err != nil {
 			return nil, err
 		}
@@ -164,9 +165,9 @@ func withoutMinimums(accounts []contract.Account) []contract.Account {
 
 // monthsToEstimate returns the open months of the bill that may have anything to settle, and
 // the earlier ones that may draw on the same credits.
-func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.Period, error) {
+func (r *entryReader) monthsToEstimate(ctx context.Context, all store.Closes) ([]bill.Period, error) {
 	p := r.estimatedPeriod()
-	first := all.firstOpen()
+	first := all.FirstOpen()
 	if !p.From.Before(p.To) || !first.Before(p.To) {
 		return nil, nil
 	}
@@ -178,7 +179,7 @@ func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.
 	if first.After(p.From) || r.withAccounts && r.contracts != nil && slices.ContainsFunc(r.contracts.accounts, hasCredits) {
 		span.From = first
 	}
-	months, err := r.snapshot.bookedMonths(ctx, span)
+	months, err := bookedMonths(ctx, r.snapshot, span)
 	if len(all) > 0 && !first.Before(span.From) {
 		months = append(months, bill.MonthOf(first))
 	}
@@ -197,7 +198,7 @@ func (r *entryReader) monthsToEstimate(ctx context.Context, all closes) ([]bill.
 
 // bookedMonths returns the months from the first to the last charge in p, and those that bill
 // an adjustment. A month can be listed twice.
-func (s *Snapshot) bookedMonths(ctx context.Context, p bill.Period) (months []bill.Period, err error) {
+func bookedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months []bill.Period, err error) {
 	type row struct {
 		bill.Period
 

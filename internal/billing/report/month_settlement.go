@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -31,7 +32,7 @@ type MonthSettlement struct {
 
 // SettleAccount returns the lines and pools of a BillingAccount. It returns the errors of
 // Account and RequireBilled.
-func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Period, now time.Time) (MonthSettlement, error) {
+func SettleAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Period, now time.Time) (MonthSettlement, error) {
 	if !s.Scope.All() {
 		return MonthSettlement{}, bill.Invalidf("an account has all of its namespaces: select no namespaces with it")
 	}
@@ -42,7 +43,7 @@ func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Pe
 	if err != nil {
 		return MonthSettlement{}, err
 	}
-	r, err := s.newEntryReader(ctx, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: now}, nil)
+	r, err := newEntryReader(ctx, s, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: now}, nil)
 	if err == nil {
 		err = r.selectMembers(ctx, account.UID, month)
 	}
@@ -57,8 +58,8 @@ func (s *Snapshot) SettleAccount(ctx context.Context, name string, month bill.Pe
 
 // SettleSubscription returns the lines and pools of a Subscription and of those that may share
 // monthly terms with it. They are empty if it has no monthly terms in the month.
-func (s *Snapshot) SettleSubscription(ctx context.Context, uid string, month bill.Period) (MonthSettlement, error) {
-	contracts, err := s.NewContracts(ctx, nil)
+func SettleSubscription(ctx context.Context, s *store.Snapshot, uid string, month bill.Period) (MonthSettlement, error) {
+	contracts, err := NewContracts(ctx, s, nil)
 	if contracts == nil || err != nil || len(contracts.distinct) == 0 {
 		return MonthSettlement{}, err
 	}
@@ -88,7 +89,7 @@ func (s *Snapshot) SettleSubscription(ctx context.Context, uid string, month bil
 // settleMonth settles the query's month, and keeps what belongs to an account or, with "", to none.
 func (r *entryReader) settleMonth(ctx context.Context, accountUID string) (MonthSettlement, error) {
 	month := r.query.Period
-	s := MonthSettlement{Closed: month.From.Before(r.contracts.closes.firstOpen()), Versions: r.versions}
+	s := MonthSettlement{Closed: month.From.Before(r.contracts.closes.FirstOpen()), Versions: r.versions}
 	months, err := r.monthsThrough(ctx, s.Closed)
 	if err != nil {
 		return s, err
@@ -120,7 +121,7 @@ func (r *entryReader) settleMonth(ctx context.Context, accountUID string) (Month
 
 // monthsThrough returns the query's month, after those that the next close settles before it.
 func (r *entryReader) monthsThrough(ctx context.Context, closed bool) (months []settlement.Month, err error) {
-	settler, err := r.snapshot.NewSettler(ctx, r.uids, r.versions)
+	settler, err := NewSettler(ctx, r.snapshot, r.uids, r.versions)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +136,7 @@ func (r *entryReader) monthsThrough(ctx context.Context, closed bool) (months []
 			return nil, err
 		}
 	}
-	changed, _, err := r.snapshot.changedMonths(ctx, r.contracts.closes, true)
+	changed, _, err := changedMonths(ctx, r.snapshot, r.contracts.closes, true)
 	if err != nil {
 		return nil, err
 	}

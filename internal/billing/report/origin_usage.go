@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -150,12 +151,12 @@ func (o *originReader) readUsage(ctx context.Context, day bill.Period, spans []*
 		}
 	}
 	// Deciding on a namespace needs the connection, so its usage waits for the end of the query.
-	waiting := map[string][]func(visibility){}
+	waiting := map[string][]func(store.Visibility){}
 	visit := func(s *chargedSpan, u charge.Usage, w charge.Workload, firstRan time.Time) {
-		add := func(v visibility) { s.add(u, w, v.shows(s.UID, firstRan)) }
+		add := func(v store.Visibility) { s.add(u, w, v.Shows(s.UID, firstRan)) }
 		switch v, known := o.visibility[w.Namespace]; {
 		case snap.Scope.Readable == nil:
-			add(visibility{readable: true})
+			add(store.Visibility{Readable: true})
 		case known:
 			add(v)
 		default:
@@ -163,14 +164,14 @@ func (o *originReader) readUsage(ctx context.Context, day bill.Period, spans []*
 		}
 	}
 	hours := postgres.Hours{First: day.From, End: day.To}
-	if err := snap.readAllocations(ctx, hours, filter, spans, visit); err != nil {
+	if err := readAllocations(ctx, snap, hours, filter, spans, visit); err != nil {
 		return err
 	}
-	if err := snap.readSeries(ctx, hours, filter, spans, visit); err != nil {
+	if err := readSeries(ctx, snap, hours, filter, spans, visit); err != nil {
 		return err
 	}
 	for namespace, all := range waiting {
-		v, err := snap.visibility(ctx, namespace)
+		v, err := snap.Visibility(ctx, namespace)
 		if err != nil {
 			return fmt.Errorf("cannot decide whether to name the workloads of a namespace: %w", err)
 		}
@@ -182,7 +183,7 @@ func (o *originReader) readUsage(ctx context.Context, day bill.Period, spans []*
 	return nil
 }
 
-func (s *Snapshot) readAllocations(ctx context.Context, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {
+func readAllocations(ctx context.Context, s *store.Snapshot, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {
 	var metered []postgres.MeteredSubscription
 	spans = slices.DeleteFunc(slices.Clone(spans), func(s *chargedSpan) bool {
 		return !slices.ContainsFunc(s.charges, func(c usageCharge) bool { return meter.Known(c.Source) })
@@ -207,7 +208,7 @@ func (s *Snapshot) readAllocations(ctx context.Context, hours postgres.Hours, fi
 	return err
 }
 
-func (s *Snapshot) readSeries(ctx context.Context, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {
+func readSeries(ctx context.Context, s *store.Snapshot, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {
 	q := postgres.SelectionQuery{ClusterID: s.ClusterID, Hours: hours}
 	spans = slices.DeleteFunc(slices.Clone(spans), func(s *chargedSpan) bool { return len(s.Meters) == 0 })
 	if len(spans) == 0 {

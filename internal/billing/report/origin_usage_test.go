@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -30,7 +30,7 @@ func TestSourceFilter(t *testing.T) {
 
 	// controllers returns those that a Subscription selects among the rows that pass the filter of another.
 	controllers := func(s, filtering billingtest.Subscription) (got []string) {
-		err := db.Store.Read(t.Context(), report.Scope{}, func(snap *report.Snapshot) error {
+		err := db.Store.Read(t.Context(), store.Scope{}, func(snap *store.Snapshot) error {
 			filter, err := postgres.ReadSourceFilter(t.Context(), snap.Tx, snap.ClusterID, []int64{filtering.VersionID})
 			if err != nil {
 				return err

@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -22,12 +23,12 @@ type originReader struct {
 	// These are read when the first day needs them.
 	active     map[string]tick.ActivePeriod // By uid.
 	catalog    meter.Catalog
-	terms      map[int64]charge.Terms // By Offering version.
-	visibility map[string]visibility  // By namespace.
+	terms      map[int64]charge.Terms      // By Offering version.
+	visibility map[string]store.Visibility // By namespace.
 }
 
 func newOriginReader(entries *entryReader) *originReader {
-	return &originReader{entries: entries, terms: map[int64]charge.Terms{}, visibility: map[string]visibility{}}
+	return &originReader{entries: entries, terms: map[int64]charge.Terms{}, visibility: map[string]store.Visibility{}}
 }
 
 // withOrigin gives an origin to the entries that have none.

@@ -69,7 +69,7 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 		Budget               *recordedBudget
 		SharesIdle           bool
 	}
-	dates, err := r.snapshot.schedule(ctx)
+	dates, err := readSchedule(ctx, r.snapshot)
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +124,7 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		}
 	}
 	for _, q := range sampled {
-		err := r.snapshot.eachSum(ctx, *q, func(s *storedSum) error {
+		err := eachSum(ctx, r.snapshot, *q, func(s *storedSum) error {
 			if v := r.versions[s.VersionID]; v != nil && samples[v.UID] != nil {
 				return samples[v.UID].addDays(s)
 			}

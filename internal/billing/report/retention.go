@@ -2,93 +2,46 @@ package report
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
-
-// RequireRetained returns a *bill.RefusalError if retention has dropped charges of
-// the period, which would otherwise read as zero.
-func (s *Snapshot) RequireRetained(ctx context.Context, p bill.Period) error {
-	return s.requirePartitions(ctx, p, "subscription_charges", "charges")
-}
-
-// RequireBilled is RequireRetained for a month whose amounts are to be computed again. It
-// also refuses if only some of the charges that statements have billed are left.
-func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Period) error {
-	if err := s.RequireRetained(ctx, month); err != nil {
-		return err
-	}
-	lost, err := postgres.One[bool](ctx, s.Tx, s.Query("the billed charges", sqlFile("billed_exceeds_stored"), pgx.NamedArgs{"from": month.From, "to": month.To}))
-	if err != nil || !lost {
-		return err
-	}
-	return bill.Refuse(bill.Blocker{
-		Reason: bill.ReasonDataDropped, Subject: month.String(),
-		Message: "retention has dropped charges that statements billed for this month; book a correction with adjust instead",
-	})
-}
-
-// RequireAllocations is RequireRetained for the usage that charges are computed from.
-func (s *Snapshot) RequireAllocations(ctx context.Context, p bill.Period) error {
-	return s.requirePartitions(ctx, p, "provider_allocations", "allocations")
-}
-
-// RequireSeries is RequireAllocations for custom meters.
-func (s *Snapshot) RequireSeries(ctx context.Context, p bill.Period, meters []meter.Name) error {
-	if len(meters) == 0 {
-		return nil
-	}
-	dropped, err := postgres.ReadDroppedSeries(ctx, s.Tx, postgres.CustomQuery{ClusterID: s.ClusterID, Meters: meters, First: p.From, End: p.To})
-	if err != nil {
-		return err
-	}
-	blockers := make([]bill.Blocker, len(dropped))
-	for i, d := range dropped {
-		blockers[i] = bill.Blocker{
-			Reason: bill.ReasonDataDropped, Subject: bill.Period{From: d.First, To: d.End}.String(),
-			Message: fmt.Sprintf("retention has dropped the usage of meter %s in this period; choose a later one, or read a closed month with the statements command", d.Meter),
-		}
-	}
-	return bill.Refuse(blockers...)
-}
 
 // requireSummed is RequireRetained for the part p of a bill, where the stored sums can stand for
 // dropped charges.
-func (s *Snapshot) requireSummed(ctx context.Context, q Query, p bill.Period) error {
-	gaps, err := s.gaps(ctx, p, "subscription_charges")
+func requireSummed(ctx context.Context, s *store.Snapshot, q Query, p bill.Period) error {
+	gaps, err := s.Gaps(ctx, p, "subscription_charges")
 	if err != nil {
 		return err
 	}
 	var lost []bill.Period
 	for _, gap := range gaps {
-		rest, err := s.unsummed(ctx, q, gap)
+		rest, err := unsummed(ctx, s, q, gap)
 		if err != nil {
 			return err
 		}
 		for _, p := range rest { // It may precede the first charge.
-			dropped, err := s.gaps(ctx, p, "subscription_charges")
+			dropped, err := s.Gaps(ctx, p, "subscription_charges")
 			if err != nil {
 				return err
 			}
 			lost = append(lost, dropped...)
 		}
 	}
-	return refuseDropped(lost, "charges")
+	return store.RefuseDropped(lost, "charges")
 }
 
 // unsummed returns the parts of a dropped period that a bill cannot read from the sums.
-func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest []bill.Period, err error) {
+func unsummed(ctx context.Context, s *store.Snapshot, q Query, gap bill.Period) (rest []bill.Period, err error) {
 	if bill.ByOrigin(q.By) {
 		return []bill.Period{gap}, nil
 	}
-	months, err := s.summedMonths(ctx, gap)
+	months, err := summedMonths(ctx, s, gap)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +49,7 @@ func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest
 	if err != nil {
 		return nil, err
 	}
-	if months, err = s.withoutEstimates(ctx, q, uids, months); err != nil {
+	if months, err = withoutEstimates(ctx, s, q, uids, months); err != nil {
 		return nil, err
 	}
 	starts := make([]time.Time, len(months))
@@ -121,13 +74,13 @@ func (s *Snapshot) unsummed(ctx context.Context, q Query, gap bill.Period) (rest
 
 // withoutEstimates removes the months that are open and may have idle shares or contract lines,
 // which need the rows.
-func (s *Snapshot) withoutEstimates(ctx context.Context, q Query, uids []string, months []bill.Period) ([]bill.Period, error) {
-	all, err := s.closes(ctx)
-	isOpen := func(month bill.Period) bool { return !month.From.Before(all.firstOpen()) }
+func withoutEstimates(ctx context.Context, s *store.Snapshot, q Query, uids []string, months []bill.Period) ([]bill.Period, error) {
+	all, err := s.Closes(ctx)
+	isOpen := func(month bill.Period) bool { return !month.From.Before(all.FirstOpen()) }
 	if err != nil || q.FinalOnly || q.ChargesOnly || !slices.ContainsFunc(months, isOpen) {
 		return months, err
 	}
-	contracts, err := s.NewContracts(ctx, nil)
+	contracts, err := NewContracts(ctx, s, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -135,37 +88,9 @@ func (s *Snapshot) withoutEstimates(ctx context.Context, q Query, uids []string,
 	if err != nil {
 		return nil, err
 	}
-	settler, err := s.NewSettler(ctx, uids, versions)
+	settler, err := NewSettler(ctx, s, uids, versions)
 	if settler != nil || contracts != nil {
 		months = slices.DeleteFunc(months, isOpen)
 	}
 	return months, err
-}
-
-// gaps returns the parts of p that retention has dropped from a table.
-func (s *Snapshot) gaps(ctx context.Context, p bill.Period, table string) ([]bill.Period, error) {
-	return postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
-}
-
-func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {
-	gaps, err := s.gaps(ctx, p, table)
-	if err != nil {
-		return err
-	}
-	return refuseDropped(gaps, content)
-}
-
-func refuseDropped(gaps []bill.Period, content string) error {
-	blockers := make([]bill.Blocker, len(gaps))
-	for i, gap := range gaps {
-		blockers[i] = droppedBlocker(gap.String(), content)
-	}
-	return bill.Refuse(blockers...)
-}
-
-func droppedBlocker(period, content string) bill.Blocker {
-	return bill.Blocker{
-		Reason: bill.ReasonDataDropped, Subject: period,
-		Message: fmt.Sprintf("retention has dropped the %s of this period; choose a later one, or read a closed month with the statements command", content),
-	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -20,19 +21,19 @@ import (
 // A Settler reads the inputs of [settlement.Settle] for some Subscriptions. The months that
 // it returns query the Snapshot while they are settled.
 type Settler struct {
-	snapshot *Snapshot
+	snapshot *store.Snapshot
 	uids     []string // Nil selects all.
 	versions map[int64]*bill.Version
 
 	sharing map[int64]bool // By the id of each Offering version that may share: whether it does.
 	books   charge.PriceBooks
-	closes  closes
+	closes  store.Closes
 }
 
 // NewSettler returns nil if none of the Subscriptions in uids can share idle cost, so that
 // their recorded entries are all that they owe. versions is the result of Versions, and
 // proposed names Offerings that would share it after a re-rating.
-func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[int64]*bill.Version, proposed ...string) (*Settler, error) {
+func NewSettler(ctx context.Context, s *store.Snapshot, uids []string, versions map[int64]*bill.Version, proposed ...string) (*Settler, error) {
 	type offering struct {
 		ID     int64
 		Name   string
@@ -55,12 +56,12 @@ func (s *Snapshot) NewSettler(ctx context.Context, uids []string, versions map[i
 	if t.books, err = postgres.RecordedPriceBooks(ctx, s.Tx, s.ClusterID); err != nil {
 		return nil, err
 	}
-	t.closes, err = s.closes(ctx)
+	t.closes, err = s.Closes(ctx)
 	return t, err
 }
 
 // SharesIdle reports whether any Offering of the cluster can share idle cost.
-func (s *Snapshot) SharesIdle(ctx context.Context) (bool, error) {
+func SharesIdle(ctx context.Context, s *store.Snapshot) (bool, error) {
 	return postgres.One[bool](ctx, s.Tx, s.Query("the Offerings that share idle cost",
 		"SELECT EXISTS ("+sqlFile("sharing_offerings")+")", pgx.NamedArgs{"proposed": nil}))
 }
@@ -118,7 +119,7 @@ func (t *Settler) Changes(quantities []postgres.ReratedQuantity) []settlement.Ch
 // Current returns a month as it stands. It returns a *bill.RefusalError if the month is
 // closed and retention has dropped any of its charges.
 func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Month, error) {
-	format := t.closes.covering(month).FormatVersion
+	format := t.closes.Covering(month).FormatVersion
 	if format != 0 {
 		if err := t.snapshot.RequireBilled(ctx, month); err != nil {
 			return settlement.Month{}, err
@@ -128,13 +129,13 @@ func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Mo
 	if err != nil {
 		return m, err
 	}
-	undo, err := t.snapshot.reversals(ctx)
+	undo, err := t.snapshot.Reversals(ctx)
 	if err != nil {
 		return m, err
 	}
-	m.Waived = undo.voids(idle.ID(month))
+	m.Waived = undo.Voids(idle.ID(month))
 	m.Monthly = format == statement.MonthlyIdleFormat
-	err = t.addHistory(ctx, &m, func(id string) bool { return !undo.voids(id) }, nil)
+	err = t.addHistory(ctx, &m, func(id string) bool { return !undo.Voids(id) }, nil)
 	return m, err
 }
 
@@ -155,7 +156,7 @@ func (t *Settler) Recorded(ctx context.Context, record settlement.Record, closed
 // addHistory adds the re-ratings in effect, and the shares billed before a time if given.
 func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect func(id string) bool, before *time.Time) error {
 	s := t.snapshot
-	all, err := s.allReratings(ctx, m.Period)
+	all, err := s.AllReratings(ctx, m.Period)
 	if err != nil {
 		return err
 	}
@@ -184,7 +185,7 @@ func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect 
 // with late charges, late idle cost or a re-rating since the last close. It cannot settle
 // those in dropped, whose charges retention has deleted.
 func (t *Settler) Changed(ctx context.Context) (months []settlement.Month, dropped []bill.Period, err error) {
-	changed, dropped, err := t.snapshot.changedMonths(ctx, t.closes, false)
+	changed, dropped, err := changedMonths(ctx, t.snapshot, t.closes, false)
 	for _, month := range changed {
 		m, err := t.Current(ctx, month)
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/spending"
@@ -13,12 +14,12 @@ import (
 // Spending returns the current month's bill by account, with the budgets of accounts and
 // Subscriptions. The amounts of deleted BillingAccounts, and of namespaces whose Subscriptions
 // are all released, are in Rest. Names are unique. The Snapshot must have no scope.
-func (s *Snapshot) Spending(ctx context.Context, month bill.Period) (spending.Month, error) {
-	namespaces, budgeted, err := s.liveSubscriptions(ctx)
+func Spending(ctx context.Context, s *store.Snapshot, month bill.Period) (spending.Month, error) {
+	namespaces, budgeted, err := liveSubscriptions(ctx, s)
 	if err != nil {
 		return spending.Month{}, err
 	}
-	accounts, err := s.liveAccounts(ctx)
+	accounts, err := liveAccounts(ctx, s)
 	if err != nil {
 		return spending.Month{}, err
 	}
@@ -31,7 +32,7 @@ func (s *Snapshot) Spending(ctx context.Context, month bill.Period) (spending.Mo
 	}
 	hasBudget := func(a *AccountSummary) bool { return a.Account.Budget != nil }
 	forecast := slices.ContainsFunc(slices.Collect(maps.Values(accounts)), hasBudget)
-	r, err := s.sumAccounts(ctx, month, accounts, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, others, forecast)
+	r, err := sumAccounts(ctx, s, month, accounts, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, others, forecast)
 	if err != nil {
 		return spending.Month{}, err
 	}
@@ -49,7 +50,7 @@ func (s *Snapshot) Spending(ctx context.Context, month bill.Period) (spending.Mo
 			m.Accounts = append(m.Accounts, spending.Account{Name: spending.OfNamespace(namespace), Cost: *sums})
 		}
 	}
-	m.Subscriptions, err = s.checkSubscriptions(ctx, r.contracts, month, budgeted)
+	m.Subscriptions, err = checkSubscriptions(ctx, s, r.contracts, month, budgeted)
 	return m, err
 }
 
@@ -60,7 +61,7 @@ type liveSubscription struct {
 
 // liveSubscriptions returns empty sums for each namespace that has a Subscription, and the
 // Subscriptions that have a budget.
-func (s *Snapshot) liveSubscriptions(ctx context.Context) (namespaces map[string]*bill.Sums, budgeted []liveSubscription, err error) {
+func liveSubscriptions(ctx context.Context, s *store.Snapshot) (namespaces map[string]*bill.Sums, budgeted []liveSubscription, err error) {
 	namespaces = map[string]*bill.Sums{}
 	err = postgres.Each(ctx, s.Tx, s.Query("the budgets", sqlFile("live_subscriptions"), nil), func(row *liveSubscription) error {
 		if namespaces[row.Namespace] == nil {
@@ -76,7 +77,7 @@ func (s *Snapshot) liveSubscriptions(ctx context.Context) (namespaces map[string
 
 // liveAccounts returns the accounts that are not deleted, by uid. Of those with the same name,
 // it returns the last.
-func (s *Snapshot) liveAccounts(ctx context.Context) (map[string]*AccountSummary, error) {
+func liveAccounts(ctx context.Context, s *store.Snapshot) (map[string]*AccountSummary, error) {
 	recorded, err := s.Accounts(ctx)
 	accounts := map[string]*AccountSummary{}
 	named := map[string]bool{}
@@ -91,7 +92,7 @@ func (s *Snapshot) liveAccounts(ctx context.Context) (map[string]*AccountSummary
 
 // checkSubscriptions finds the account of each Subscription, and then checks the budgets. In this
 // order, contracts can be freed before the check reads the Subscriptions again.
-func (s *Snapshot) checkSubscriptions(ctx context.Context, contracts *Contracts, month bill.Period, budgeted []liveSubscription) ([]spending.Subscription, error) {
+func checkSubscriptions(ctx context.Context, s *store.Snapshot, contracts *Contracts, month bill.Period, budgeted []liveSubscription) ([]spending.Subscription, error) {
 	if len(budgeted) == 0 {
 		return nil, nil
 	}
@@ -108,7 +109,7 @@ func (s *Snapshot) checkSubscriptions(ctx context.Context, contracts *Contracts,
 			all[i].Account = account.Name
 		}
 	}
-	checks, err := s.CheckBudgets(ctx, month, budgets)
+	checks, err := CheckBudgets(ctx, s, month, budgets)
 	for i, b := range budgeted {
 		all[i].BudgetStatus = checks[b.UID].BudgetStatus
 	}

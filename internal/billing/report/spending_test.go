@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -63,8 +64,8 @@ func TestSpendingMemory(t *testing.T) {
 	}
 	read := func() {
 		var total bill.Micros
-		err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
-			month, err := s.Spending(t.Context(), january)
+		err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+			month, err := report.Spending(t.Context(), s, january)
 			for _, a := range month.Accounts {
 				total += a.Cost["EUR"]
 			}
@@ -102,8 +103,8 @@ func TestSpendingSettlesEachKindOfTerm(t *testing.T) {
 		db.Watermark(s, lastHour)
 		db.Subscription(billingtest.Subscription{Namespace: "other", Name: name})
 	}
-	err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
-		month, err := s.Spending(t.Context(), billingtest.Period("2027-01"))
+	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		month, err := report.Spending(t.Context(), s, billingtest.Period("2027-01"))
 		if len(month.Accounts) != len(cases) {
 			t.Errorf("got %v, want %d accounts", month.Accounts, len(cases))
 		}

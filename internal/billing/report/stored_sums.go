@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -18,7 +19,7 @@ const dayLength = 24 * time.Hour
 
 // A storedSum is a row of the view charge_sums.
 type storedSum struct {
-	monthHours
+	store.MonthHours
 
 	VersionID       int64
 	Meter, Currency string
@@ -36,7 +37,7 @@ func (s *storedSum) eachDay(p bill.Period, visit func(day int, amount money.Micr
 	first := max(s.firstDay, int(p.From.Sub(s.Month)/dayLength))
 	end := min(s.firstDay+len(s.Daily), int(p.To.Sub(s.Month)/dayLength))
 	for day := first; day < end; day++ {
-		if !s.hasDay(day) {
+		if !s.HasDay(day) {
 			continue
 		}
 		if err := visit(day, money.Micros(s.Daily[day-s.firstDay])); err != nil {
@@ -67,7 +68,7 @@ type sumQuery struct {
 }
 
 // eachSum visits sums with their days and without an Amount.
-func (s *Snapshot) eachSum(ctx context.Context, q sumQuery, visit func(*storedSum) error) error {
+func eachSum(ctx context.Context, s *store.Snapshot, q sumQuery, visit func(*storedSum) error) error {
 	month := bill.MonthOf(q.days.From).From
 	firstDay := int(q.days.From.Sub(month) / dayLength)
 	return postgres.Each(ctx, s.Tx, s.Query("the sums of the charges", sqlFile("stored_sums"), pgx.NamedArgs{
@@ -88,7 +89,7 @@ func (r *entryReader) eachTotal(ctx context.Context, month time.Time, visit func
 }
 
 // summedMonths returns the months in which p may have charges, including dropped ones.
-func (s *Snapshot) summedMonths(ctx context.Context, p bill.Period) (months []bill.Period, err error) {
+func summedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months []bill.Period, err error) {
 	if month := bill.MonthOf(p.From); !p.To.After(month.To) {
 		return []bill.Period{month}, nil
 	}
@@ -109,7 +110,7 @@ type partReader = func(read func(entryVisitor) error) error
 // readCharges reads the charges of p in order and month by month, because accounts change by month. Whole
 // days come from the sums, and other hours from the rows.
 func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partReader) error {
-	months, err := r.snapshot.summedMonths(ctx, p)
+	months, err := summedMonths(ctx, r.snapshot, p)
 	if err != nil {
 		return err
 	}
@@ -234,7 +235,7 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 		return s.eachDay(days, func(day int, amount money.Micros) error { return ofDay[day].add(position, key, s, amount) })
 	}
 	if daily {
-		err = r.snapshot.eachSum(ctx, sumQuery{days: days, uids: r.uids, finalOnly: r.query.FinalOnly}, add)
+		err = eachSum(ctx, r.snapshot, sumQuery{days: days, uids: r.uids, finalOnly: r.query.FinalOnly}, add)
 	} else {
 		err = r.eachTotal(ctx, days.From, add)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -20,8 +21,8 @@ import (
 func entries(t *testing.T, db *billingtest.DB, q report.Query) (map[string][2]bill.Micros, error) {
 	t.Helper()
 	got := map[string][2]bill.Micros{}
-	return got, db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
-		return s.Entries(t.Context(), q, func(e bill.Entry, provisional bill.Micros) error {
+	return got, db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		return report.Entries(t.Context(), s, q, func(e bill.Entry, provisional bill.Micros) error {
 			addEntry(got, q, e, provisional)
 			return nil
 		})

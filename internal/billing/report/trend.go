@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -47,32 +48,26 @@ func (q Query) Trend(n int) (Query, error) {
 	return q, nil
 }
 
-// Closed reports whether all months of a period are closed.
-func (s *Snapshot) Closed(ctx context.Context, p bill.Period) (bool, error) {
-	all, err := s.closes(ctx)
-	return !p.To.After(all.firstOpen()), err
-}
-
-// Months returns the months of a query by month, and nil for any other query. None is Charged
+// ReadMonths returns the months of a query by month, and nil for any other query. None is Charged
 // until [Summary.Add] gets one of its entries.
-func (s *Snapshot) Months(ctx context.Context, q Query) (Months, error) {
+func ReadMonths(ctx context.Context, s *store.Snapshot, q Query) (Months, error) {
 	if !slices.Contains(q.By, bill.ByMonth) {
 		return nil, nil
 	}
 	if q.Period.To.After(bill.MonthOf(q.Period.From).From.AddDate(0, MaxMonths, 0)) {
 		return nil, bill.Invalidf("a bill by month covers at most %d months: choose a shorter period", MaxMonths)
 	}
-	all, err := s.closes(ctx)
+	all, err := s.Closes(ctx)
 	if err != nil {
 		return nil, err
 	}
-	anyDropped, err := s.dropped(ctx, q, q.Period)
+	anyDropped, err := isDropped(ctx, s, q, q.Period)
 	var months Months
 	for _, p := range q.Period.Split(false) {
-		m := Month{Month: bill.MonthOf(p.From).String(), Closed: p.From.Before(all.firstOpen()), Coverage: NoCharges}
+		m := Month{Month: bill.MonthOf(p.From).String(), Closed: p.From.Before(all.FirstOpen()), Coverage: NoCharges}
 		dropped := false
 		if err == nil && anyDropped {
-			dropped, err = s.dropped(ctx, q, p)
+			dropped, err = isDropped(ctx, s, q, p)
 		}
 		if dropped {
 			m.Coverage = Dropped
@@ -82,8 +77,8 @@ func (s *Snapshot) Months(ctx context.Context, q Query) (Months, error) {
 	return months, err
 }
 
-func (s *Snapshot) dropped(ctx context.Context, q Query, p bill.Period) (bool, error) {
-	err := s.requireSummed(ctx, q, p)
+func isDropped(ctx context.Context, s *store.Snapshot, q Query, p bill.Period) (bool, error) {
+	err := requireSummed(ctx, s, q, p)
 	if _, refused := errors.AsType[*bill.RefusalError](err); refused {
 		return true, nil
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -62,7 +62,7 @@ func (q AdjustRequest) invalidMeter(custom meter.Catalog) error {
 }
 
 // checkMeter accepts any class of a custom meter, because an unrated one has no charges.
-func (q AdjustRequest) checkMeter(ctx context.Context, snap *report.Snapshot) error {
+func (q AdjustRequest) checkMeter(ctx context.Context, snap *store.Snapshot) error {
 	if !meter.Name(q.Meter).Custom() {
 		return nil
 	}
@@ -74,22 +74,22 @@ func (q AdjustRequest) checkMeter(ctx context.Context, snap *report.Snapshot) er
 }
 
 // Adjust books a credit or correction. Besides database errors, it returns a
-// *bill.InputError, a *bill.RefusalError or report.ErrNotFound.
-func Adjust(ctx context.Context, store *report.Store, q AdjustRequest) (BookingResult, error) {
+// *bill.InputError, a *bill.RefusalError or store.ErrNotFound.
+func Adjust(ctx context.Context, db *store.Store, q AdjustRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
-	return q.book(ctx, store, q)
+	return q.book(ctx, db, q)
 }
 
-func (q AdjustRequest) repeats(ctx context.Context, snap *report.Snapshot, stored []statement.Adjustment) (bool, error) {
+func (q AdjustRequest) repeats(ctx context.Context, snap *store.Snapshot, stored []statement.Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
 		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter, err
 }
 
-func (q AdjustRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
+func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]statement.Adjustment, error) {
 	if err := q.checkMeter(ctx, snap); err != nil {
 		return nil, err
 	}
@@ -119,7 +119,7 @@ func (q AdjustRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]st
 }
 
 // currency returns the currency to book in, which the Subscription must have been billed in.
-func (q AdjustRequest) currency(ctx context.Context, snap *report.Snapshot, match report.Match) (string, error) {
+func (q AdjustRequest) currency(ctx context.Context, snap *store.Snapshot, match store.Match) (string, error) {
 	billed, err := query[string](ctx, snap, "the currencies", sqlFile("currencies"), pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace})
 	switch {
 	case err != nil, slices.Contains(billed, q.Currency):
@@ -139,7 +139,7 @@ func (q AdjustRequest) currency(ctx context.Context, snap *report.Snapshot, matc
 }
 
 // doubts returns the signs of a mistyped month or amount.
-func (q AdjustRequest) doubts(ctx context.Context, snap *report.Snapshot, match report.Match, currency string) (found []bill.Blocker, _ error) {
+func (q AdjustRequest) doubts(ctx context.Context, snap *store.Snapshot, match store.Match, currency string) (found []bill.Blocker, _ error) {
 	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
 	args := pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace, "currency": currency, "to": q.Month.To}
 	later, err := query[time.Time](ctx, snap, "the activation", sql, args)
@@ -163,7 +163,7 @@ func (q AdjustRequest) doubts(ctx context.Context, snap *report.Snapshot, match 
 }
 
 // resolveUnique refuses a name that several Subscriptions have had.
-func resolveUnique(ctx context.Context, snap *report.Snapshot, subscription string) (report.Match, error) {
+func resolveUnique(ctx context.Context, snap *store.Snapshot, subscription string) (store.Match, error) {
 	match, err := snap.Resolve(ctx, subscription)
 	if err != nil || match.Holders == 1 {
 		return match, err
@@ -175,7 +175,7 @@ func resolveUnique(ctx context.Context, snap *report.Snapshot, subscription stri
 // refersTo reports whether a reference can mean the Subscription with the given uid. A
 // name matches every Subscription that has had it, so that a retry succeeds after the
 // name was reused.
-func refersTo(ctx context.Context, snap *report.Snapshot, subscription, uid string) (bool, error) {
+func refersTo(ctx context.Context, snap *store.Snapshot, subscription, uid string) (bool, error) {
 	match, err := snap.Resolve(ctx, subscription)
 	if err != nil || match.Holders == 1 {
 		return match.UID == uid, err

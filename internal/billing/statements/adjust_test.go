@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -149,7 +149,7 @@ func TestReversedTypoGetsNoStatement(t *testing.T) {
 	f.want(lines(f.close(closeRequest("2025-01"))))
 	f.want(lines(f.close(closeRequest("2027-01"))), "1 a/web 2027-01 subscription 5 EUR")
 	f.want(f.differences())
-	f.must(f.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+	f.must(f.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		rows, err := export.Write(t.Context(), s, export.Request{Month: period("2025-01"), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, io.Discard)
 		f.want([]string{strconv.Itoa(rows)}, "0")
 		return err

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -32,7 +32,7 @@ var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonCharged
 
 // check collects all blockers, the reasons why the month cannot be closed, and all
 // warnings but those of checkUnbilled.
-func (d *draft) check(ctx context.Context, snap *report.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
+func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
 	if earliest := d.Month.To.Add(d.Grace); d.Now.Before(earliest) {
 		d.blockf(ReasonMonthNotOver, d.Month.String(), "The month can be closed from %s: its end plus --grace %s.", earliest.Format(time.RFC3339), d.Grace)
 	}

@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
 // tampered runs check on a transaction in which sql has changed the database, and rolls it back.
-func (f fixture) tampered(sql string, check func(*report.Snapshot)) {
+func (f fixture) tampered(sql string, check func(*store.Snapshot)) {
 	f.t.Helper()
 	tx, err := f.Pool.Begin(f.t.Context())
 	f.must(err)
 	defer func() { _ = tx.Rollback(f.t.Context()) }()
-	snap, err := f.Store.Within(f.t.Context(), tx, report.Scope{})
+	snap, err := f.Store.Within(f.t.Context(), tx, store.Scope{})
 	f.must(err)
 	_, err = tx.Exec(f.t.Context(), "ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history; "+sql)
 	f.must(err)
@@ -60,7 +60,7 @@ func TestBlockers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{db, t}
-			f.tampered(tc.sql, func(snap *report.Snapshot) {
+			f.tampered(tc.sql, func(snap *store.Snapshot) {
 				blockers, err := statements.Blockers(t.Context(), snap, closeRequest("2027-01"))
 				f.must(err)
 				f.want([]string{strings.Join(reasons(blockers), ", ")}, tc.want)
@@ -80,7 +80,7 @@ func TestBlockers(t *testing.T) {
 
 // doctor calls Blockers and has its own check of unbilled usage.
 func TestBlockersDoNotCheckUnbilledUsage(t *testing.T) {
-	released(t).tampered("", func(snap *report.Snapshot) {
+	released(t).tampered("", func(snap *store.Snapshot) {
 		scans := func() int64 {
 			n, err := postgres.One[int64](t.Context(), snap.Tx, postgres.NewQuery("", "SELECT seq_scan + idx_scan FROM pg_stat_xact_user_tables WHERE relname = 'usage_claims'"))
 			if err != nil {

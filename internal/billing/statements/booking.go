@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -34,7 +34,7 @@ type Booking struct {
 	ID     string // The idempotency key.
 	Reason string
 	Now    time.Time
-	Scope  report.Scope
+	Scope  store.Scope
 	DryRun bool
 
 	// Warn, if set, receives each warning before anything is stored, also if the request
@@ -78,19 +78,19 @@ type BookingResult struct {
 // An operation is one way to book adjustments.
 type operation interface {
 	// repeats reports whether the same request created the rows that have its id.
-	repeats(ctx context.Context, snap *report.Snapshot, stored []statement.Adjustment) (bool, error)
+	repeats(ctx context.Context, snap *store.Snapshot, stored []statement.Adjustment) (bool, error)
 
 	// prepare returns the new rows, without the fields that Booking.complete sets.
-	prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error)
+	prepare(ctx context.Context, snap *store.Snapshot) ([]statement.Adjustment, error)
 }
 
 // book stores the rows of an operation, unless its id is already in use.
-func (b Booking) book(ctx context.Context, store *report.Store, op operation) (BookingResult, error) {
+func (b Booking) book(ctx context.Context, db *store.Store, op operation) (BookingResult, error) {
 	if e := pdf.CheckText("--reason", b.Reason); e != nil {
 		b.warn(fmt.Sprintf("%s; the statement's PDF will show [%U] in its place, and a booked reason cannot be changed", e.Problem(), e.Character))
 	}
 	var result BookingResult
-	err := write(ctx, store, b.Scope, b.DryRun, func(snap *report.Snapshot) (err error) {
+	err := write(ctx, db, b.Scope, b.DryRun, func(snap *store.Snapshot) (err error) {
 		if result.Adjustments, err = adjustmentsWithID(ctx, snap, b.ID); err != nil {
 			return err
 		}
@@ -115,7 +115,7 @@ func (b Booking) book(ctx context.Context, store *report.Store, op operation) (B
 	return result, nil
 }
 
-func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op operation, stored []statement.Adjustment) error {
+func (b Booking) requireRepeat(ctx context.Context, snap *store.Snapshot, op operation, stored []statement.Adjustment) error {
 	first := stored[0]
 	same, err := op.repeats(ctx, snap, stored)
 	if err != nil {
@@ -134,13 +134,13 @@ func (b Booking) requireRepeat(ctx context.Context, snap *report.Snapshot, op op
 }
 
 // complete sets the id, the reason, the billing period and the Subscription's newest
-// version. It returns report.ErrNotFound for a Subscription that is out of scope.
-func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []statement.Adjustment) error {
-	history, err := readClosings(ctx, snap)
+// version. It returns store.ErrNotFound for a Subscription that is out of scope.
+func (b Booking) complete(ctx context.Context, snap *store.Snapshot, rows []statement.Adjustment) error {
+	history, err := snap.Closes(ctx)
 	if err != nil {
 		return err
 	}
-	month := history.billingMonth(bill.MonthNamed(rows[0].Period))
+	month := history.BillingMonth(bill.MonthNamed(rows[0].Period))
 	if err := snap.RequireRetained(ctx, month); err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 		}
 		// A contract can change the amounts of other Subscriptions than the selected ones.
 		if a.VersionID == 0 || !a.Kind.Contractual() && !snap.Scope.Contains(versions[a.VersionID].Namespace) {
-			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, report.ErrNotFound)
+			return fmt.Errorf("subscription %q %w in the selected namespaces", a.UID, store.ErrNotFound)
 		}
 		a.Namespace = versions[a.VersionID].Namespace
 		a.Name = versions[a.VersionID].Name
@@ -180,22 +180,22 @@ func (b Booking) complete(ctx context.Context, snap *report.Snapshot, rows []sta
 }
 
 // store inserts rows and returns them as stored.
-func (b Booking) store(ctx context.Context, snap *report.Snapshot, rows []statement.Adjustment) ([]statement.Adjustment, error) {
+func (b Booking) store(ctx context.Context, snap *store.Snapshot, rows []statement.Adjustment) ([]statement.Adjustment, error) {
 	if err := postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, rows, b.Now); err != nil {
 		return nil, err
 	}
 	return adjustmentsWithID(ctx, snap, b.ID)
 }
 
-func adjustmentsWithID(ctx context.Context, snap *report.Snapshot, id string) ([]statement.Adjustment, error) {
+func adjustmentsWithID(ctx context.Context, snap *store.Snapshot, id string) ([]statement.Adjustment, error) {
 	return readAdjustments(ctx, snap, "a.id = @id", pgx.NamedArgs{"id": id})
 }
 
 // adjustmentsBilledIn returns the adjustments that belong on the statements of p.
-func adjustmentsBilledIn(ctx context.Context, snap *report.Snapshot, p bill.Period) ([]statement.Adjustment, error) {
+func adjustmentsBilledIn(ctx context.Context, snap *store.Snapshot, p bill.Period) ([]statement.Adjustment, error) {
 	return readAdjustments(ctx, snap, sqlFile("billed_in"), pgx.NamedArgs{"from": p.From, "to": p.To})
 }
 
-func readAdjustments(ctx context.Context, snap *report.Snapshot, condition string, args pgx.NamedArgs) ([]statement.Adjustment, error) {
+func readAdjustments(ctx context.Context, snap *store.Snapshot, condition string, args pgx.NamedArgs) ([]statement.Adjustment, error) {
 	return query[statement.Adjustment](ctx, snap, "the adjustments", sqlFile("adjustments")+" AND "+condition+" ORDER BY a.id, a.item", args)
 }

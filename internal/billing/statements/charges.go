@@ -3,18 +3,18 @@ package statements
 import (
 	"context"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
-type chargeSum = report.ChargeSum
+type chargeSum = store.ChargeSum
 
 func isFinal(c chargeSum) bool       { return c.Final }
 func isProvisional(c chargeSum) bool { return !c.Final }
 
 // sumLate returns the charges of earlier months that are on no invoice yet.
-func sumLate(ctx context.Context, r report.ChargeReader, month bill.Period) ([]chargeSum, error) {
+func sumLate(ctx context.Context, r store.ChargeReader, month bill.Period) ([]chargeSum, error) {
 	late, err := r.Snapshot.LateHours(ctx, month.From)
 	if err != nil {
 		return nil, err
@@ -22,7 +22,7 @@ func sumLate(ctx context.Context, r report.ChargeReader, month bill.Period) ([]c
 	return r.Hours(ctx, late)
 }
 
-func lateSpans(ctx context.Context, snap *report.Snapshot, month bill.Period) (spans, error) {
+func lateSpans(ctx context.Context, snap *store.Snapshot, month bill.Period) (spans, error) {
 	late, err := snap.LateHours(ctx, month.From)
 	all := make(spans, len(late))
 	for _, c := range late {
@@ -34,7 +34,7 @@ func lateSpans(ctx context.Context, snap *report.Snapshot, month bill.Period) (s
 // billable returns the final charges that precede their Subscription's first provisional
 // hour. The next invoice starts after the last hour billed, so billing a later hour would
 // skip the provisional one permanently.
-func billable(ctx context.Context, r report.ChargeReader, sums []chargeSum) ([]chargeSum, error) {
+func billable(ctx context.Context, r store.ChargeReader, sums []chargeSum) ([]chargeSum, error) {
 	final := spansOf(sums, isFinal)
 	shortened := spans{}
 	for uid, provisional := range spansOf(sums, isProvisional) {
@@ -54,9 +54,9 @@ func billable(ctx context.Context, r report.ChargeReader, sums []chargeSum) ([]c
 // LateHours returns the hours of earlier months whose unbilled charges, final or not, go
 // on this month's invoices. There are none if the month is already invoiced, or if an
 // earlier month must be invoiced first.
-func LateHours(ctx context.Context, snap *report.Snapshot, month bill.Period) (Hours, error) {
-	history, err := readClosings(ctx, snap)
-	if err != nil || history.closed(month) {
+func LateHours(ctx context.Context, snap *store.Snapshot, month bill.Period) (Hours, error) {
+	history, err := snap.Closes(ctx)
+	if err != nil || history.Closed(month) {
 		return Hours{}, err
 	}
 	if earlier, err := earlierOpenMonths(ctx, snap, history, month); err != nil || len(earlier) > 0 {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -21,7 +21,7 @@ type CloseRequest struct {
 	Month          bill.Period
 	Now            time.Time
 	Grace          time.Duration
-	Issuer         string   // Empty selects the result of Issuer.
+	Issuer         string   // Empty selects [store.Closes.Issuer].
 	AssumeCurrency string   // For fees without a currency.
 	Allow          []string // Reasons from Waivable.
 	DryRun         bool
@@ -71,17 +71,17 @@ type CloseResult struct {
 // Close issues the statements of a month and closes it and all earlier months. For a
 // closed month it returns the stored statements. A *bill.RefusalError lists every
 // blocker, that is, every reason why the month cannot be closed.
-func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResult, error) {
+func Close(ctx context.Context, db *store.Store, q CloseRequest) (CloseResult, error) {
 	if err := q.Validate(); err != nil {
 		return CloseResult{}, err
 	}
 	result := CloseResult{Period: q.Month.String()}
-	err := write(ctx, store, report.Scope{}, q.DryRun, func(snap *report.Snapshot) error {
-		history, err := readClosings(ctx, snap)
+	err := write(ctx, db, store.Scope{}, q.DryRun, func(snap *store.Snapshot) error {
+		history, err := snap.Closes(ctx)
 		if err != nil {
 			return err
 		}
-		if result.AlreadyClosed = history.closed(q.Month); result.AlreadyClosed {
+		if result.AlreadyClosed = history.Closed(q.Month); result.AlreadyClosed {
 			if result.Statements, err = List(ctx, snap, Filter{Month: q.Month}); err != nil {
 				return err
 			}
@@ -107,7 +107,7 @@ func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResul
 			return nil
 		}
 		result.Created = true
-		return d.issue(ctx, snap, history.issued())
+		return d.issue(ctx, snap, history.Issued())
 	})
 	if err != nil {
 		return CloseResult{}, err
@@ -117,11 +117,11 @@ func Close(ctx context.Context, store *report.Store, q CloseRequest) (CloseResul
 
 // Blockers returns the reasons for which Close would refuse q, and none for a closed
 // month. It only reads, and covers the whole cluster regardless of the snapshot's scope.
-func Blockers(ctx context.Context, snap *report.Snapshot, q CloseRequest) ([]bill.Blocker, error) {
+func Blockers(ctx context.Context, snap *store.Snapshot, q CloseRequest) ([]bill.Blocker, error) {
 	cluster := *snap
-	cluster.Scope = report.Scope{}
-	history, err := readClosings(ctx, &cluster)
-	if err != nil || history.closed(q.Month) {
+	cluster.Scope = store.Scope{}
+	history, err := cluster.Closes(ctx)
+	if err != nil || history.Closed(q.Month) {
 		return nil, err
 	}
 	d, err := newDraft(ctx, &cluster, history, q)

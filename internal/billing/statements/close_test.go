@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 )
 
 // TestCloseReleasedData issues January's statements (invoices) from a database that the
@@ -67,7 +67,7 @@ func TestLateChargesGoOnTheNextStatement(t *testing.T) {
 
 	f.Exec("UPDATE subscription_charges SET finalized = true WHERE NOT finalized")
 	f.subscribe("b", "recorded-late", charges{Hour: at("2026-12-31T23"), Micros: 16})
-	f.must(f.Store.Read(t.Context(), report.Scope{Namespaces: []string{"a"}}, func(snap *report.Snapshot) error {
+	f.must(f.Store.Read(t.Context(), store.Scope{Namespaces: []string{"a"}}, func(snap *store.Snapshot) error {
 		late, err := statements.LateHours(t.Context(), snap, period("2027-02"))
 		if diff := cmp.Diff([]time.Time{at("2027-01-31T22"), at("2027-01-31T23")}, slices.Concat(late.First, late.Last)); diff != "" {
 			t.Errorf("late hours: -want, +got:\n%s", diff)

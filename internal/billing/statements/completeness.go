@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -34,7 +34,7 @@ const (
 // checkCompleteness prevents invoicing the month while charges or usage are missing,
 // doubled or provisional (still changeable). It adds each problem to d as a blocker,
 // which the user must fix or waive.
-func (d *draft) checkCompleteness(ctx context.Context, snap *report.Snapshot, unbilled []chargeSum) error {
+func (d *draft) checkCompleteness(ctx context.Context, snap *store.Snapshot, unbilled []chargeSum) error {
 	findings, err := audit.Completeness(ctx, snap.Tx, audit.CompletenessQuery{
 		ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: d.Month.From, To: d.Month.To},
 		Now: d.Now, RequireFinal: true, KnownFees: gaplessFees(unbilled, d.Month),
@@ -134,7 +134,7 @@ type ledgerState struct {
 // problem. findings holds those of package audit, which ignores a stopped collector while
 // no Subscription pays for usage. checkUsage therefore also reads the ledger, the
 // collection state of each hour.
-func (d *draft) checkUsage(ctx context.Context, snap *report.Snapshot, findings map[time.Time]audit.Kind) error {
+func (d *draft) checkUsage(ctx context.Context, snap *store.Snapshot, findings map[time.Time]audit.Kind) error {
 	ledger, err := query[ledgerState](ctx, snap, "the collected hours", sqlFile("ledger_states"),
 		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation})
 	if err != nil {
@@ -165,7 +165,7 @@ func (d *draft) checkUsage(ctx context.Context, snap *report.Snapshot, findings 
 	return nil
 }
 
-func (d *draft) checkMismeasured(ctx context.Context, snap *report.Snapshot) error {
+func (d *draft) checkMismeasured(ctx context.Context, snap *store.Snapshot) error {
 	counts, err := postgres.ChargedMismeasurements(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: d.Month.From, End: d.Month.To})
 	for kind, m := range collection.Mismeasurements {
 		if counts[kind] > 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -50,7 +50,7 @@ func (h *meterHour) problem() audit.Kind {
 }
 
 // checkCustomMeters is checkUsage for the ledger of each custom meter.
-func (d *draft) checkCustomMeters(ctx context.Context, snap *report.Snapshot) error {
+func (d *draft) checkCustomMeters(ctx context.Context, snap *store.Snapshot) error {
 	hours, err := query[meterHour](ctx, snap, "the collected hours of custom meters", sqlFile("custom_ledger_states"),
 		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "now": d.Now})
 	for len(hours) > 0 {

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -38,7 +38,7 @@ func TestCustomMeterBlockers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{f.DB, t}
-			f.tampered(tc.sql, func(snap *report.Snapshot) {
+			f.tampered(tc.sql, func(snap *store.Snapshot) {
 				blockers, err := statements.Blockers(t.Context(), snap, closeRequest("2027-01"))
 				f.must(err)
 				f.want([]string{strings.Join(reasons(blockers), ", ")}, tc.want)

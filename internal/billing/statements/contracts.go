@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -34,7 +35,7 @@ type contracted struct {
 
 // attachContracts adds the contracts to the months to settle. charges are those that the
 // close bills, and the cut-offs must be set.
-func (d *draft) attachContracts(ctx context.Context, snap *report.Snapshot, months []settlement.Month, charges []chargeSum) ([]settlement.Month, error) {
+func (d *draft) attachContracts(ctx context.Context, snap *store.Snapshot, months []settlement.Month, charges []chargeSum) ([]settlement.Month, error) {
 	if d.contracts == nil {
 		return months, nil
 	}
@@ -117,7 +118,7 @@ func (d *draft) checkAccounts() {
 
 // checkContracts settles each month's contracts again on the terms that the close stored.
 // Nothing may remain to be booked. It skips a month whose charges retention has dropped.
-func (c closeCheck) checkContracts(ctx context.Context, snap *report.Snapshot, d directory, adjustments []statement.Adjustment) error {
+func (c closeCheck) checkContracts(ctx context.Context, snap *store.Snapshot, d directory, adjustments []statement.Adjustment) error {
 	if d.contracts == nil {
 		return nil
 	}

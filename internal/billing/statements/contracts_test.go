@@ -9,6 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -34,7 +35,7 @@ func cpu(hour string, cores int64) charges {
 // month's bill must have had the same total, and the statements must verify.
 func (f fixture) closeAndCompare(month string) (all []string) {
 	f.t.Helper()
-	open := f.bill(report.Scope{}, report.Query{Period: period(month)}).Total
+	open := f.bill(store.Scope{}, report.Query{Period: period(month)}).Total
 	var exact bill.Sums
 	for _, s := range f.close(closeRequest(month, statements.Waivable...)).Statements {
 		for _, l := range s.Lines {
@@ -45,22 +46,22 @@ func (f fixture) closeAndCompare(month string) (all []string) {
 		}
 		all = append(all, "= "+s.Addressee()+" "+s.Total)
 	}
-	closed := f.bill(report.Scope{}, report.Query{Period: period(month)}).Total
+	closed := f.bill(store.Scope{}, report.Query{Period: period(month)}).Total
 	f.want([]string{fmt.Sprint(open), fmt.Sprint(closed)}, fmt.Sprint(exact), fmt.Sprint(exact))
 	f.want(f.differences())
 	return all
 }
 
-func (f fixture) bill(scope report.Scope, q report.Query) (b report.Bill) {
+func (f fixture) bill(scope store.Scope, q report.Query) (b report.Bill) {
 	f.t.Helper()
-	f.must(f.Store.Read(f.t.Context(), scope, func(s *report.Snapshot) (err error) {
-		b, err = s.Bill(f.t.Context(), q)
+	f.must(f.Store.Read(f.t.Context(), scope, func(s *store.Snapshot) (err error) {
+		b, err = report.ReadBill(f.t.Context(), s, q)
 		return err
 	}))
 	return b
 }
 
-func (f fixture) total(scope report.Scope, q report.Query) string {
+func (f fixture) total(scope store.Scope, q report.Query) string {
 	f.t.Helper()
 	return f.bill(scope, q).Total["EUR"].Decimal()
 }
@@ -75,9 +76,9 @@ func TestContractSteps(t *testing.T) {
 	f.member("solo", "solo", meters, cpu("2027-01-10", 15))
 	f.adjust(credit("outage", "acme-a/app", "2027-01", -5*unit))
 
-	january, namespace := report.Query{Period: period("2027-01")}, func(name string) report.Scope { return report.Scope{Namespaces: []string{name}} }
+	january, namespace := report.Query{Period: period("2027-01")}, func(name string) store.Scope { return store.Scope{Namespaces: []string{name}} }
 	totals := func() []string {
-		return []string{f.total(namespace("acme-a"), january), f.total(namespace("solo"), january), f.total(report.Scope{}, report.Query{Period: january.Period, Account: "acme"})}
+		return []string{f.total(namespace("acme-a"), january), f.total(namespace("solo"), january), f.total(store.Scope{}, report.Query{Period: january.Period, Account: "acme"})}
 	}
 	f.want(totals(), "165.000000", "50.000000", "-5.000000")
 	f.want(f.closeAndCompare("2027-01"),
@@ -87,7 +88,7 @@ func TestContractSteps(t *testing.T) {
 		"app 2027-01 charge cpuHour 150.00", "app 2027-01 terms cpuHour -100.00", "= solo 50.00")
 	f.want(totals(), "165.000000", "50.000000", "-5.000000")
 
-	f.must(f.Store.Read(t.Context(), namespace("acme-a"), func(s *report.Snapshot) error {
+	f.must(f.Store.Read(t.Context(), namespace("acme-a"), func(s *store.Snapshot) error {
 		if list, err := statements.List(t.Context(), s, statements.Filter{}); len(list) > 0 || err != nil {
 			t.Errorf("a namespace sees the statements %v, %v", list, err)
 		}
@@ -98,7 +99,7 @@ func TestContractSteps(t *testing.T) {
 
 	// February has only the minimum, and must still be closed. The credit runs out in it.
 	f.Charge(a, cpu("2027-03-10", 40))
-	f.want([]string{f.total(report.Scope{}, report.Query{Period: period("2027-03")})}, "270.000000")
+	f.want([]string{f.total(store.Scope{}, report.Query{Period: period("2027-03")})}, "270.000000")
 	_, err := statements.Close(t.Context(), f.Store, closeRequest("2027-03", statements.Waivable...))
 	f.wantRefusal(err, "EarlierMonthOpen 2027-02")
 	f.want(f.closeAndCompare("2027-02"), "2027-02 shortfall 150.00", "2027-02 prepaid starter -50.00", "= acme 100.00")
@@ -125,8 +126,8 @@ func TestClosedMonthKeepsItsTerms(t *testing.T) {
 	f.DeleteAccount(acme, at("2027-03-02"))
 	f.Account(account{Name: "acme", At: at("2027-03-03"), Terms: `"credits": [{"id": "starter", "amount": "100", "currency": "EUR"}]`})
 	f.Charge(s, cpu("2027-03-10", 13))
-	f.must(f.Store.Read(t.Context(), report.Scope{}, func(snap *report.Snapshot) error {
-		all, err := snap.AccountSummaries(t.Context(), period("2027-03"))
+	f.must(f.Store.Read(t.Context(), store.Scope{}, func(snap *store.Snapshot) error {
+		all, err := report.AccountSummaries(t.Context(), snap, period("2027-03"))
 		f.must(err)
 		got := []string{strconv.Itoa(len(all))}
 		for _, a := range all {
@@ -164,7 +165,7 @@ func TestForecastAppliesContracts(t *testing.T) {
 	f.Watermark(s, at("2027-01-02T23"))
 	q := report.Query{Period: period("2027-01"), Forecast: true}
 	// The month has 744 hours at 10.00, of which 100 are included.
-	whole, own := f.bill(report.Scope{}, q), f.bill(report.Scope{Namespaces: []string{"acme-a"}}, q)
+	whole, own := f.bill(store.Scope{}, q), f.bill(store.Scope{Namespaces: []string{"acme-a"}}, q)
 	f.want([]string{fmt.Sprint(whole.Total, *whole.Forecast), fmt.Sprint(own.Total, *own.Forecast)},
 		"map[EUR:1000000000] map[EUR:5796000000]", "map[] map[EUR:6440000000]")
 }
@@ -178,7 +179,7 @@ func TestRestoredOfferingKeepsOneAllowance(t *testing.T) {
 	f.Exec("ALTER TABLE offerings DISABLE TRIGGER USER; ALTER TABLE subscriptions DISABLE TRIGGER USER")
 	f.Exec("UPDATE offerings SET uid = $2 WHERE id = $1", b.VersionID, b.UID)
 	f.Exec("UPDATE subscriptions SET offering_uid = $2 WHERE id = $1", b.VersionID, b.UID)
-	f.want([]string{f.total(report.Scope{}, report.Query{Period: period("2027-01")})}, "200.000000")
+	f.want([]string{f.total(store.Scope{}, report.Query{Period: period("2027-01")})}, "200.000000")
 }
 
 func TestSkippedMonthGetsTheContract(t *testing.T) {
@@ -204,5 +205,5 @@ func TestRestoredAccountOutlivesItsNamesake(t *testing.T) {
 	f.Account(account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "10"}]`})
 	f.DeleteAccount(f.Account(account{Name: "acme", At: at("2027-01-05")}), at("2027-01-06"))
 	f.member("acme-a", "acme", "", cpu("2027-01-10", 10))
-	f.want([]string{f.total(report.Scope{}, report.Query{Period: period("2027-01"), Account: "acme"})}, "90.000000")
+	f.want([]string{f.total(store.Scope{}, report.Query{Period: period("2027-01"), Account: "acme"})}, "90.000000")
 }

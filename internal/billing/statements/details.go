@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -20,7 +20,7 @@ import (
 )
 
 // addDetails sets all that the statements print besides their amounts.
-func (d *draft) addDetails(ctx context.Context, snap *report.Snapshot) error {
+func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	prices, err := readPrices(ctx, snap, d.billed, d.AssumeCurrency)
 	if err != nil {
 		return err
@@ -100,7 +100,7 @@ func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom 
 }
 
 // drawnThrough returns what is booked against each prepaid credit for the statements through a month.
-func drawnThrough(ctx context.Context, snap *report.Snapshot, month bill.Period) (map[contract.CreditKey]money.Micros, error) {
+func drawnThrough(ctx context.Context, snap *store.Snapshot, month bill.Period) (map[contract.CreditKey]money.Micros, error) {
 	type row struct {
 		contract.CreditKey
 
@@ -132,7 +132,7 @@ func balances(s *statement.Statement, account *contract.Account, drawn map[contr
 
 // addReasons adds those of the adjustments, and then describes the statements.
 // Adjustments never change and outlive retention, so a statement needs no copy of their reasons.
-func addReasons(ctx context.Context, snap *report.Snapshot, all []statement.Statement) error {
+func addReasons(ctx context.Context, snap *store.Snapshot, all []statement.Statement) error {
 	byID := map[string][]*statement.Line{}
 	for i := range all {
 		for j := range all[i].Lines {

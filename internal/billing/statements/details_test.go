@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -21,9 +21,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-func (f fixture) list(scope report.Scope, month string) (all []statement.Statement) {
+func (f fixture) list(scope store.Scope, month string) (all []statement.Statement) {
 	f.t.Helper()
-	f.must(f.Store.Read(f.t.Context(), scope, func(s *report.Snapshot) (err error) {
+	f.must(f.Store.Read(f.t.Context(), scope, func(s *store.Snapshot) (err error) {
 		all, err = statements.List(f.t.Context(), s, statements.Filter{Month: period(month)})
 		return err
 	}))
@@ -122,7 +122,7 @@ Block storage (ssd), 20–21 Jan 2027: 48,000 GiB-hours × 0.0001365 = 6.55
 Subscription fee, 15–31 Jan 2027: 0.5394 month × 100.00 = 53.94
 Prorated for the time from 15 Jan 2027 14:00 to 1 Feb 2027 00:00 UTC. A month counts as 30.4375 days.
 charge 72.61 → 72.61`, "\n")...)
-	f.want(shown(f.list(report.Scope{Namespaces: []string{"acme-a"}}, "2027-01")))
+	f.want(shown(f.list(store.Scope{Namespaces: []string{"acme-a"}}, "2027-01")))
 
 	// A late charge raises January's pool to 55, or 35 at the full price.
 	f.Charge(a, usage("2027-01-25", "10", 10*unit, 100*unit))
@@ -172,7 +172,7 @@ charge 72.61 → 72.61`, "\n")...)
 	solo.NamespaceLabels = billingtest.Tenant("renamed")
 	f.Subscription(solo)
 	f.Run(t, "DELETE FROM subscription_charges")
-	if stored := f.list(report.Scope{}, "2027-01"); f.printed(stored) != f.printed(closed) {
+	if stored := f.list(store.Scope{}, "2027-01"); f.printed(stored) != f.printed(closed) {
 		t.Errorf("the PDF has changed:\n%s", strings.Join(shown(stored), "\n"))
 	}
 	wantFound("UPDATE statement_lines SET quantity = 31 WHERE serial = 1 AND line = 1", "31 × 10, which is not 300000000 micros")
@@ -266,7 +266,7 @@ func TestMonthlyPrices(t *testing.T) {
 		charges{Hour: at("2027-01-10"), Meter: "storage/tape", Quantity: "7440", ExactPrice: "134.408602150537", Micros: unit, BookID: book},
 		charges{Hour: at("2027-01-11"), Meter: "storage/tape", Quantity: "7440", ExactPrice: "139.784946236559", Micros: 1_040_000, BookID: book})
 	f.close(closeRequest("2027-01", statements.Waivable...))
-	f.want(shown(f.list(report.Scope{}, "2027-01")), "default-000001 to a",
+	f.want(shown(f.list(store.Scope{}, "2027-01")), "default-000001 to a",
 		"storage (hdd), 10 Jan 2027: 1,000 GiB-hours × 0.000125 = 0.13",
 		"storage (ssd), 10 Jan 2027: 7,440,000 GiB-hours × 0.000134409 = 1,000.00", "The unit price equals 0.10 per month of 744 hours.",
 		"storage (tape), 10 Jan 2027: 7,440 GiB-hours × 0.0001344 = 1.00", "storage (tape), 11 Jan 2027: 7,440 GiB-hours × 0.0001398 = 1.04",
@@ -280,7 +280,7 @@ func TestExpiredCredit(t *testing.T) {
 	f.Account(account{Name: "acme", Terms: `"credits": [{"id": "starter", "amount": "1000", "currency": "EUR", "until": "2027-01"}]`})
 	f.member("acme-a", "acme", "[]", charges{Hour: at("2027-01-10"), Micros: 400 * unit})
 	f.close(closeRequest("2027-01", statements.Waivable...))
-	stored := f.list(report.Scope{}, "2027-01")
+	stored := f.list(store.Scope{}, "2027-01")
 	encoded, err := json.Marshal(stored[0].Credits)
 	f.must(err)
 	f.want([]string{string(encoded)}, `[{"id":"starter","grantedMicros":"1000000000","leftMicros":"0","until":"2027-01","expiredMicros":"600000000"}]`)
@@ -312,7 +312,7 @@ func TestIssuerAndPrefixCarryOver(t *testing.T) {
 		f.close(q)
 	}
 	for _, month := range []string{"2027-01", "2027-02", "2027-03"} {
-		s := f.list(report.Scope{}, month)[0]
+		s := f.list(store.Scope{}, month)[0]
 		got = append(got, fmt.Sprintf("%s %s %v", s.Number, s.Issuer, s.IssuerDetails))
 	}
 	f.want(got, "TextNotPrintable a", "2027/000001 Platform {[Street Town] a@example.com DE1}", "2027/000002 Platform {[Street Town] a@example.com \u7a0e}",

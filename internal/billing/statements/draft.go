@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -26,7 +26,7 @@ type draft struct {
 	blockers, warnings []bill.Blocker
 }
 
-func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q CloseRequest) (*draft, error) {
+func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q CloseRequest) (*draft, error) {
 	d := &draft{CloseRequest: q.withDefaults(history, snap.ClusterID), warnings: []bill.Blocker{}}
 	earlier, err := earlierOpenMonths(ctx, snap, history, q.Month)
 	if err != nil {
@@ -38,7 +38,7 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 	earlier = append(earlier, d.contracts.MinimumMonths(q.Month.From)...)
 	slices.SortFunc(earlier, time.Time.Compare)
 	earlier = slices.CompactFunc(earlier, time.Time.Equal)
-	reader := report.ChargeReader{Snapshot: snap, Priced: true}
+	reader := store.ChargeReader{Snapshot: snap, Priced: true}
 	charges, err := reader.Checked().Month(ctx, q.Month, nil)
 	if err != nil {
 		return nil, err
@@ -57,8 +57,8 @@ func newDraft(ctx context.Context, snap *report.Snapshot, history closings, q Cl
 }
 
 // build sets the statements, cut-offs, idle shares and contract lines from the unbilled charges.
-func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []chargeSum) error {
-	charges, err := billable(ctx, report.ChargeReader{Snapshot: snap, Priced: true}, unbilled)
+func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []chargeSum) error {
+	charges, err := billable(ctx, store.ChargeReader{Snapshot: snap, Priced: true}, unbilled)
 	if err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (d *draft) build(ctx context.Context, snap *report.Snapshot, unbilled []cha
 }
 
 // issue numbers the statements in place, continuing after lastSerial, and stores the draft.
-func (d *draft) issue(ctx context.Context, snap *report.Snapshot, lastSerial int64) error {
+func (d *draft) issue(ctx context.Context, snap *store.Snapshot, lastSerial int64) error {
 	c := postgres.Closing{
 		Month: d.Month.From, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
 		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,

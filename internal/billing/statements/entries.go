@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -17,13 +18,13 @@ type directory struct {
 	contracts     *report.Contracts
 }
 
-func readDirectory(ctx context.Context, snap *report.Snapshot) (directory, error) {
+func readDirectory(ctx context.Context, snap *store.Snapshot) (directory, error) {
 	versions, err := snap.Versions(ctx, nil)
 	if err != nil {
 		return directory{}, err
 	}
 	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}}
-	if d.contracts, err = snap.NewContracts(ctx, nil); err != nil {
+	if d.contracts, err = report.NewContracts(ctx, snap, nil); err != nil {
 		return directory{}, err
 	}
 	bound, err := query[struct{ UID, AccountUID string }](ctx, snap, "the accounts", sqlFile("accounts"), nil)

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -47,14 +48,14 @@ type idleSharing struct {
 	shares  []statement.Adjustment
 }
 
-func idleMonth(snap *report.Snapshot, month bill.Period) postgres.IdleMonth {
+func idleMonth(snap *store.Snapshot, month bill.Period) postgres.IdleMonth {
 	return postgres.IdleMonth{DB: snap.Tx, ClusterID: snap.ClusterID, Month: month}
 }
 
 // monthsToSettle returns the closed months that have changed and then the draft's month,
 // each through the cut-offs, which must be set. It returns none if no Offering shares idle cost.
-func (d *draft) monthsToSettle(ctx context.Context, snap *report.Snapshot) ([]settlement.Month, error) {
-	settler, err := snap.NewSettler(ctx, nil, d.versions)
+func (d *draft) monthsToSettle(ctx context.Context, snap *store.Snapshot) ([]settlement.Month, error) {
+	settler, err := report.NewSettler(ctx, snap, nil, d.versions)
 	if settler == nil {
 		return nil, err
 	}
@@ -81,7 +82,7 @@ func (d *draft) monthsToSettle(ctx context.Context, snap *report.Snapshot) ([]se
 }
 
 // through returns the last hour of each Subscription that this close or an earlier one bills.
-func (d *draft) through(ctx context.Context, snap *report.Snapshot) (map[string]time.Time, error) {
+func (d *draft) through(ctx context.Context, snap *store.Snapshot) (map[string]time.Time, error) {
 	through, err := snap.Cutoffs(ctx, d.Month)
 	for uid, billed := range d.cutoffs {
 		through[uid] = billed.last
@@ -125,7 +126,7 @@ func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 }
 
 // store writes the pools and books the shares, after the row in billing_periods.
-func (s idleSharing) store(ctx context.Context, snap *report.Snapshot, month bill.Period, now time.Time) error {
+func (s idleSharing) store(ctx context.Context, snap *store.Snapshot, month bill.Period, now time.Time) error {
 	if err := idleMonth(snap, month).StorePools(ctx, s.totals.Pools); err != nil || len(s.shares) == 0 {
 		return err
 	}
@@ -141,7 +142,7 @@ func (s idleSharing) report() *IdleReport {
 }
 
 // storedIdleReport returns the report of a closed month, or nil if it has none.
-func storedIdleReport(ctx context.Context, snap *report.Snapshot, month bill.Period) (*IdleReport, error) {
+func storedIdleReport(ctx context.Context, snap *store.Snapshot, month bill.Period) (*IdleReport, error) {
 	missing, err := query[int](ctx, snap, "the close",
 		"SELECT idle_hours_missing FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period AND idle_hours_missing IS NOT NULL",
 		pgx.NamedArgs{"period": month.From})

@@ -6,6 +6,7 @@ import (
 	"net/mail"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -50,8 +51,8 @@ func (q CloseRequest) validateIssuer() error {
 
 // withDefaults takes the issuer, its details and the number prefix from the previous close
 // where q has none.
-func (q CloseRequest) withDefaults(history closings, clusterID string) CloseRequest {
-	var previous closing
+func (q CloseRequest) withDefaults(history store.Closes, clusterID string) CloseRequest {
+	var previous store.Close
 	if len(history) > 0 {
 		previous = history[len(history)-1]
 	}
@@ -61,7 +62,7 @@ func (q CloseRequest) withDefaults(history closings, clusterID string) CloseRequ
 		}
 		return cmp.Or(given, previous)
 	}
-	q.Issuer = cmp.Or(q.Issuer, history.issuer(clusterID))
+	q.Issuer = cmp.Or(q.Issuer, history.Issuer(clusterID))
 	q.NumberPrefix = choose(q.NumberPrefix, previous.NumberPrefix)
 	details := &q.IssuerDetails
 	details.Email = choose(details.Email, previous.IssuerDetails.Email)

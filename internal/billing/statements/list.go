@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
@@ -20,14 +20,14 @@ type Filter struct {
 	Number string
 	Month  bill.Period
 
-	Account string // The name of a BillingAccount; see [report.Snapshot.Account].
+	Account string // The name of a BillingAccount; see [store.Snapshot.Account].
 
 	WithoutLines bool // Leaves out the lines and steps, which are most of a large list.
 }
 
 // List returns the stored statements in scope, by number. It returns
-// report.ErrNotFound if f.Number or f.Account matches none.
-func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Statement, error) {
+// store.ErrNotFound if f.Number or f.Account matches none.
+func List(ctx context.Context, snap *store.Snapshot, f Filter) ([]statement.Statement, error) {
 	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.From.IsZero(), "period": f.Month.From, "detailed_format": statement.DetailedFormat}
 	if f.Account != "" {
 		account, err := snap.Account(ctx, f.Account)
@@ -41,12 +41,12 @@ func List(ctx context.Context, snap *report.Snapshot, f Filter) ([]statement.Sta
 		return nil, err
 	}
 	if f.Number != "" && len(all) == 0 {
-		history, err := readClosings(ctx, snap)
+		history, err := snap.Closes(ctx)
 		if err != nil {
 			return nil, err
 		}
 		example := statement.Number(CloseRequest{}.withDefaults(history, snap.ClusterID).NumberPrefix, snap.ClusterID, 1)
-		return nil, fmt.Errorf("statement %q %w; a number looks like %s", f.Number, report.ErrNotFound, example)
+		return nil, fmt.Errorf("statement %q %w; a number looks like %s", f.Number, store.ErrNotFound, example)
 	}
 
 	bySerial := make(map[int64]*statement.Statement, len(all))

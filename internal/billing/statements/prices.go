@@ -12,7 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -48,9 +48,9 @@ type fee struct {
 	tick.ActivePeriod
 }
 
-// readPrices needs charges from a [report.ChargeReader] that is Priced.
-func readPrices(ctx context.Context, snap *report.Snapshot, charges []chargeSum, assumedCurrency string) (priceList, error) {
-	charges, err := report.ChargeReader{Snapshot: snap, Priced: true}.SplitPrices(ctx, charges)
+// readPrices needs charges from a [store.ChargeReader] that is Priced.
+func readPrices(ctx context.Context, snap *store.Snapshot, charges []chargeSum, assumedCurrency string) (priceList, error) {
+	charges, err := store.ChargeReader{Snapshot: snap, Priced: true}.SplitPrices(ctx, charges)
 	if err != nil {
 		return priceList{}, err
 	}
@@ -72,7 +72,7 @@ func readPrices(ctx context.Context, snap *report.Snapshot, charges []chargeSum,
 }
 
 // readPerMonth reads one charge per price of a custom meter, because sums do not name their PriceBook.
-func (list priceList) readPerMonth(ctx context.Context, snap *report.Snapshot) (map[chargeHour]bool, error) {
+func (list priceList) readPerMonth(ctx context.Context, snap *store.Snapshot) (map[chargeHour]bool, error) {
 	var uids, sources []string
 	var hours []time.Time
 	for key, prices := range list.prices {
@@ -161,7 +161,7 @@ func earliest(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b
 func latest(a, b time.Time) time.Time   { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
 // readFees omits a fee that is invalid, because it is not charged.
-func readFees(ctx context.Context, snap *report.Snapshot) (map[string]fee, error) {
+func readFees(ctx context.Context, snap *store.Snapshot) (map[string]fee, error) {
 	type row struct {
 		tick.ActivePeriod
 

@@ -19,6 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -52,7 +53,7 @@ func playContracts(t *testing.T, seeds uint64) {
 				if p.random.IntN(3) == 0 {
 					p.editDiscounts()
 				}
-				open := p.bill(report.Scope{}, report.Query{Period: period(month)}).Total
+				open := p.bill(store.Scope{}, report.Query{Period: period(month)}).Total
 				issued := p.closeDespiteKills(month)
 				p.issued = append(p.issued, issued...)
 				p.equal("the open bill of "+month, p.billed(month, ""), open)
@@ -64,7 +65,7 @@ func playContracts(t *testing.T, seeds uint64) {
 			}
 			for _, month := range contractMonths {
 				for _, name := range []string{"", "acme"} {
-					p.equal("the bill of "+month+" "+name, p.billed(month, name), p.bill(report.Scope{}, report.Query{Period: period(month), Account: name}).Total)
+					p.equal("the bill of "+month+" "+name, p.billed(month, name), p.bill(store.Scope{}, report.Query{Period: period(month), Account: name}).Total)
 				}
 				p.checkExport(month)
 			}
@@ -285,8 +286,8 @@ func (p *contractPlay) checkReference(month string, issued []statement.Statement
 // checkCredits compares each credit's balance in the next month with the statements.
 func (p *contractPlay) checkCredits(closed string) {
 	var summaries map[string]*report.AccountSummary
-	p.must(p.Store.Read(p.t.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
-		summaries, err = s.AccountSummaries(p.t.Context(), bill.MonthOf(period(closed).To))
+	p.must(p.Store.Read(p.t.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
+		summaries, err = report.AccountSummaries(p.t.Context(), s, bill.MonthOf(period(closed).To))
 		return err
 	}))
 	for _, a := range p.accounts {
@@ -333,7 +334,7 @@ func (p *contractPlay) billed(month, name string) (sums bill.Sums) {
 
 func (p *contractPlay) checkExport(month string) {
 	var file bytes.Buffer
-	p.must(p.Store.Read(p.t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+	p.must(p.Store.Read(p.t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		_, err := export.Write(p.t.Context(), s, export.Request{Month: period(month), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, &file)
 		return err
 	}))

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -59,7 +60,7 @@ func (q RerateRequest) Validate() error {
 // of 10 to 8 and then to 9 stores -2 and then +1. It changes only the selected meters and
 // hours for which the prices have a value. For a closed month it also books the change of
 // the idle shares and of what contracts add. Its errors are those of Adjust and whatif.Correct.
-func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingResult, error) {
+func Rerate(ctx context.Context, db *store.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
@@ -72,7 +73,7 @@ func Rerate(ctx context.Context, store *report.Store, q RerateRequest) (BookingR
 		r.Hours = q.Month
 	}
 	r.Meters = slices.Compact(slices.Sorted(slices.Values(q.Meters)))
-	result, err := q.book(ctx, store, r)
+	result, err := q.book(ctx, db, r)
 	result.IdleChange = r.idleChange
 	result.ContractChange = r.contractChange
 	return result, err
@@ -89,7 +90,7 @@ type rerating struct {
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
-func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []statement.Adjustment) (bool, error) {
+func (r *rerating) repeats(ctx context.Context, snap *store.Snapshot, _ []statement.Adjustment) (bool, error) {
 	roots, err := query[string](ctx, snap, "the re-rating", sqlFile("same_rerating"), pgx.NamedArgs{
 		"id": r.ID, "period": r.Month.From, "end": r.Month.To, "from": r.Hours.From, "to": r.Hours.To,
 		"selected": r.namespaces, "meters": r.Meters, "prices": r.pricesJSON,
@@ -103,8 +104,8 @@ func (r *rerating) repeats(ctx context.Context, snap *report.Snapshot, _ []state
 	return refersTo(ctx, snap, r.Subscription, roots[0])
 }
 
-func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []statement.Adjustment, err error) {
-	var root report.Match
+func (r *rerating) prepare(ctx context.Context, snap *store.Snapshot) (rows []statement.Adjustment, err error) {
+	var root store.Match
 	if r.Subscription != "" {
 		if root, err = resolveUnique(ctx, snap, r.Subscription); err != nil {
 			return nil, err
@@ -141,8 +142,8 @@ func (r *rerating) prepare(ctx context.Context, snap *report.Snapshot) (rows []s
 // settle returns the rows for the lines and, for a closed month, for the change of its idle
 // shares and contracts. Those of an open month are not booked yet, so the close will take the
 // re-rating into account.
-func (r *rerating) settle(ctx context.Context, snap *report.Snapshot, lines []settlement.Line, corrected whatif.Corrected) (rows []statement.Adjustment, err error) {
-	history, err := readClosings(ctx, snap)
+func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []settlement.Line, corrected whatif.Corrected) (rows []statement.Adjustment, err error) {
+	history, err := snap.Closes(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +153,7 @@ func (r *rerating) settle(ctx context.Context, snap *report.Snapshot, lines []se
 	}
 	terms, err := r.contractDifference(ctx, snap, contracts, history, slices.Concat(lines, corrected.Idle), corrected)
 	switch {
-	case history.closed(r.Month):
+	case history.Closed(r.Month):
 		lines = slices.Concat(lines, corrected.Idle, terms)
 	case len(lines) == 0 && len(corrected.Idle) > 0:
 		r.warn(fmt.Sprintf("these prices change only idle shares, which are not booked yet; run this again when %s is closed", r.Month))
@@ -174,14 +175,14 @@ func (r *rerating) settle(ctx context.Context, snap *report.Snapshot, lines []se
 
 // contractDifference returns what the new lines and terms add to the month's contracts.
 func (r *rerating) contractDifference(
-	ctx context.Context, snap *report.Snapshot, contracts *report.Contracts, history closings, lines []settlement.Line, corrected whatif.Corrected,
+	ctx context.Context, snap *store.Snapshot, contracts *report.Contracts, history store.Closes, lines []settlement.Line, corrected whatif.Corrected,
 ) (difference []settlement.Line, err error) {
 	if contracts == nil {
 		return nil, nil
 	}
 	q := report.MonthQuery{Period: r.Month}
-	if history.closed(r.Month) {
-		if q.Through, err = snap.Cutoffs(ctx, history.last()); err != nil {
+	if history.Closed(r.Month) {
+		if q.Through, err = snap.Cutoffs(ctx, history.Last()); err != nil {
 			return nil, err
 		}
 	}
@@ -194,7 +195,7 @@ func (r *rerating) contractDifference(
 	if err = cmp.Or(beforeErr, err); err != nil {
 		return nil, err
 	}
-	if difference, err = settlement.Difference(after.Lines, before.Lines); err != nil || !history.closed(r.Month) {
+	if difference, err = settlement.Difference(after.Lines, before.Lines); err != nil || !history.Closed(r.Month) {
 		return difference, err
 	}
 	// Other changes may await the next close. A draw must fit the credit all the same.
@@ -212,7 +213,7 @@ func (r *rerating) contractDifference(
 }
 
 // warnIfIncomplete warns if more of the selected hours will become final at the old prices.
-func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot) error {
+func (r *rerating) warnIfIncomplete(ctx context.Context, snap *store.Snapshot) error {
 	uids, err := snap.UIDs(ctx, r.Subscription)
 	if err != nil {
 		return err
@@ -230,7 +231,7 @@ func (r *rerating) warnIfIncomplete(ctx context.Context, snap *report.Snapshot) 
 
 // differences returns what remains to be booked for the covered meters after the earlier
 // re-ratings and their reversals.
-func (r *rerating) differences(ctx context.Context, snap *report.Snapshot, corrected whatif.Corrected) ([]settlement.Line, error) {
+func (r *rerating) differences(ctx context.Context, snap *store.Snapshot, corrected whatif.Corrected) ([]settlement.Line, error) {
 	earlier, err := readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @from", pgx.NamedArgs{"from": r.Month.From})
 	if err != nil {
 		return nil, err

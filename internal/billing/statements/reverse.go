@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
@@ -35,18 +35,18 @@ func (q ReverseRequest) Validate() error {
 
 // Reverse negates all rows of an id, keeping their kind and period. Its errors are
 // those of Adjust.
-func Reverse(ctx context.Context, store *report.Store, q ReverseRequest) (BookingResult, error) {
+func Reverse(ctx context.Context, db *store.Store, q ReverseRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
 	}
-	return q.book(ctx, store, q)
+	return q.book(ctx, db, q)
 }
 
-func (q ReverseRequest) repeats(_ context.Context, _ *report.Snapshot, stored []statement.Adjustment) (bool, error) {
+func (q ReverseRequest) repeats(_ context.Context, _ *store.Snapshot, stored []statement.Adjustment) (bool, error) {
 	return string(stored[0].Reverses) == q.Reverses, nil
 }
 
-func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]statement.Adjustment, error) {
+func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]statement.Adjustment, error) {
 	rows, err := readAdjustments(ctx, snap, "@id IN (a.id, a.reverses)", pgx.NamedArgs{"id": q.Reverses})
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]s
 		}
 	}
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, report.ErrNotFound)
+		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, store.ErrNotFound)
 	}
 	if err := q.requireLatestQuantities(ctx, snap, bill.MonthNamed(rows[0].Period)); err != nil {
 		return nil, err
@@ -90,9 +90,9 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *report.Snapshot) ([]s
 
 // requireLatestQuantities refuses to reverse a re-rating whose changed quantities a later one
 // has taken over, because idle cost would still be divided by them.
-func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *report.Snapshot, month bill.Period) error {
+func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *store.Snapshot, month bill.Period) error {
 	all, err := snap.Reratings(ctx, month)
-	i := slices.IndexFunc(all, func(r report.Rerating) bool { return r.ID == q.Reverses && r.HasQuantities })
+	i := slices.IndexFunc(all, func(r store.Rerating) bool { return r.ID == q.Reverses && r.HasQuantities })
 	if i < 0 {
 		return err
 	}
@@ -109,7 +109,7 @@ func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *repor
 
 // waiveIdle negates all idle shares of a month, including what re-ratings and later closes
 // have added to them.
-func (q ReverseRequest) waiveIdle(ctx context.Context, snap *report.Snapshot, month bill.Period) ([]statement.Adjustment, error) {
+func (q ReverseRequest) waiveIdle(ctx context.Context, snap *store.Snapshot, month bill.Period) ([]statement.Adjustment, error) {
 	booked, err := readAdjustments(ctx, snap, "a.kind = 'idle' AND a.period = @from", pgx.NamedArgs{"from": month.From})
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
@@ -50,7 +50,7 @@ func spansOf(sums []chargeSum, selected func(chargeSum) bool) spans {
 }
 
 // readSpans runs a query whose columns are uid, first_hour and last_hour.
-func readSpans(ctx context.Context, snap *report.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
+func readSpans(ctx context.Context, snap *store.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
 	all := spans{}
 	return all, postgres.Each(ctx, snap.Tx, snap.Query("the cut-offs", sql, args), func(c *postgres.Cutoff) error {
 		all[c.UID] = span{first: c.FirstHour, last: c.LastHour}

@@ -7,17 +7,17 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
 // write runs work in one transaction under the cluster's billing lock, which no
 // collector takes. A dry run gets a read-only transaction and no lock.
-func write(ctx context.Context, store *report.Store, scope report.Scope, dryRun bool, work func(*report.Snapshot) error) error {
+func write(ctx context.Context, db *store.Store, scope store.Scope, dryRun bool, work func(*store.Snapshot) error) error {
 	if dryRun {
-		return store.Read(ctx, scope, work)
+		return db.Read(ctx, scope, work)
 	}
-	pooled, err := store.Pool.Acquire(ctx)
+	pooled, err := db.Pool.Acquire(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot connect: %w", err)
 	}
@@ -26,11 +26,11 @@ func write(ctx context.Context, store *report.Store, scope report.Scope, dryRun 
 
 	for {
 		err := pgx.BeginTxFunc(ctx, conn, pgx.TxOptions{IsoLevel: pgx.RepeatableRead}, func(tx pgx.Tx) error {
-			snap, err := store.Within(ctx, tx, scope)
+			snap, err := db.Within(ctx, tx, scope)
 			if err != nil {
 				return err
 			}
-			if err := postgres.LockBilling(ctx, tx, store.Pool, store.ClusterID); err != nil {
+			if err := postgres.LockBilling(ctx, tx, db.Pool, db.ClusterID); err != nil {
 				return err
 			}
 			return work(snap)
@@ -41,7 +41,7 @@ func write(ctx context.Context, store *report.Store, scope report.Scope, dryRun 
 	}
 }
 
-// query returns the rows of [report.Snapshot.Query].
-func query[T any](ctx context.Context, snap *report.Snapshot, what, sql string, args pgx.NamedArgs) ([]T, error) {
+// query returns the rows of [store.Snapshot.Query].
+func query[T any](ctx context.Context, snap *store.Snapshot, what, sql string, args pgx.NamedArgs) ([]T, error) {
 	return postgres.All[T](ctx, snap.Tx, snap.Query(what, sql, args))
 }

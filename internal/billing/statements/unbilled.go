@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -21,7 +21,7 @@ const (
 // checkUnbilled adds a warning for each meter and way in which its usage leaks. A
 // warning must not prevent the close, so the check runs in a savepoint and its failure
 // is a warning too.
-func (d *draft) checkUnbilled(ctx context.Context, snap *report.Snapshot) {
+func (d *draft) checkUnbilled(ctx context.Context, snap *store.Snapshot) {
 	var summary unbilled.Summary
 	err := pgx.BeginFunc(ctx, snap.Tx, func(savepoint pgx.Tx) (err error) {
 		nested := *snap

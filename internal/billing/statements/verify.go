@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -25,29 +25,29 @@ type Verification struct {
 // Verify checks the statements of the closed months that overlap q: their numbers,
 // their rounding, and their lines against the charges and adjustments. It creates no
 // temporary table, so it runs on a hot standby. A schema that predates statements passes.
-func Verify(ctx context.Context, store *report.Store, q audit.Request) (Verification, error) {
+func Verify(ctx context.Context, db *store.Store, q audit.Request) (Verification, error) {
 	var v Verification
 	var readable *bool
-	if err := store.Pool.QueryRow(ctx, "SELECT has_table_privilege(to_regclass('billing_periods'), 'SELECT')").Scan(&readable); err != nil {
+	if err := db.Pool.QueryRow(ctx, "SELECT has_table_privilege(to_regclass('billing_periods'), 'SELECT')").Scan(&readable); err != nil {
 		return v, fmt.Errorf("cannot find the statements: %w", err)
 	}
 	if readable == nil || !*readable {
 		return Verification{Forbidden: readable != nil}, nil
 	}
-	uid, err := postgres.OriginalUID(ctx, store.Pool, store.ClusterID, strings.ToLower(q.UID))
+	uid, err := postgres.OriginalUID(ctx, db.Pool, db.ClusterID, strings.ToLower(q.UID))
 	if err != nil {
 		return v, err
 	}
-	var history closings
-	err = store.Read(ctx, report.Scope{}, func(snap *report.Snapshot) (err error) {
-		history, err = readClosings(ctx, snap)
+	var history store.Closes
+	err = db.Read(ctx, store.Scope{}, func(snap *store.Snapshot) (err error) {
+		history, err = snap.Closes(ctx)
 		return err
 	})
 	// One snapshot per close, because a long one would hold up VACUUM and retention.
 	for i := 0; err == nil && i < len(history); i++ {
-		c := closeCheck{result: &v, closing: history[i], month: bill.MonthOf(history[i].Period), earlier: history[:i], uid: uid}
+		c := closeCheck{result: &v, Close: history[i], month: bill.MonthOf(history[i].Period), earlier: history[:i], uid: uid}
 		if c.month.To.After(q.From) && (q.To.IsZero() || c.month.From.Before(q.To)) {
-			err = store.Read(ctx, report.Scope{}, func(snap *report.Snapshot) error { return c.run(ctx, snap) })
+			err = db.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error { return c.run(ctx, snap) })
 		}
 	}
 	return v, err
@@ -55,10 +55,10 @@ func Verify(ctx context.Context, store *report.Store, q audit.Request) (Verifica
 
 // A closeCheck verifies the statements of one closed month.
 type closeCheck struct {
-	closing
+	store.Close
 
 	month   bill.Period
-	earlier closings
+	earlier store.Closes
 	stored  []statement.Statement
 	uid     string // Limits the comparison of lines. Empty selects all.
 	result  *Verification
@@ -68,7 +68,7 @@ func (c closeCheck) reportf(format string, args ...any) {
 	c.result.Differences = append(c.result.Differences, "statements of "+c.month.String()+": "+fmt.Sprintf(format, args...))
 }
 
-func (c closeCheck) run(ctx context.Context, snap *report.Snapshot) error {
+func (c closeCheck) run(ctx context.Context, snap *store.Snapshot) error {
 	if c.FormatVersion < statement.MonthlyIdleFormat || c.FormatVersion > statement.FormatVersion {
 		return fmt.Errorf("cannot verify the statements of %s: format version %d needs a newer release", c.month, c.FormatVersion)
 	}
@@ -79,7 +79,7 @@ func (c closeCheck) run(ctx context.Context, snap *report.Snapshot) error {
 	if int64(len(stored)) != c.Statements {
 		c.reportf("%d were issued, but %d are stored", c.Statements, len(stored))
 	}
-	previous := c.earlier.issued()
+	previous := c.earlier.Issued()
 	for _, s := range stored {
 		if want := statement.Number(c.NumberPrefix, snap.ClusterID, previous+1); s.Serial != previous+1 || string(s.Number) != want {
 			c.reportf("expected number %s, found %s with serial %d", want, s.Number, s.Serial)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
@@ -18,7 +18,7 @@ func (c closeCheck) detailed() bool { return c.FormatVersion >= statement.Detail
 // checkDetails compares the quantities and prices with their lines and charges, the tenant with the
 // Subscriptions and the credit left with the adjustments. charges and dropped are the
 // results of readCharges.
-func (c closeCheck) checkDetails(ctx context.Context, snap *report.Snapshot, d directory, charges []chargeSum, dropped func(statement.LineKey) bool) error {
+func (c closeCheck) checkDetails(ctx context.Context, snap *store.Snapshot, d directory, charges []chargeSum, dropped func(statement.LineKey) bool) error {
 	if !c.detailed() {
 		return nil
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -14,7 +14,7 @@ import (
 
 // checkMonthlyIdle recomputes the idle shares of format 1 from the pools that the close
 // stored and from the charges within its cut-offs. dropped is the result of readCharges.
-func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *report.Snapshot, cutoffs spans, adjustments []statement.Adjustment, dropped func(statement.LineKey) bool) error {
+func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *store.Snapshot, cutoffs spans, adjustments []statement.Adjustment, dropped func(statement.LineKey) bool) error {
 	m := idleMonth(snap, c.month)
 	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a statement.Adjustment) bool { return a.ID != idle.ID(c.month) })
 	quantities, err := monthlyQuantities(ctx, m)

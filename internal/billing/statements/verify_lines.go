@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -24,7 +24,7 @@ type lineID struct {
 
 // checkLines reports each invoice line whose unrounded amount differs from the stored
 // charges or adjustment behind it. A line may exceed them if retention deleted some.
-func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot) error {
+func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error {
 	cutoffs, err := readSpans(ctx, snap,
 		"SELECT subscription_uid::text AS uid, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
 		pgx.NamedArgs{"period": c.Period})
@@ -35,7 +35,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot) error
 	if err != nil {
 		return err
 	}
-	adjustments, err := adjustmentsBilledIn(ctx, snap, bill.Period{From: c.earlier.last().To, To: c.month.To})
+	adjustments, err := adjustmentsBilledIn(ctx, snap, bill.Period{From: c.earlier.Last().To, To: c.month.To})
 	if err != nil {
 		return err
 	}
@@ -84,12 +84,12 @@ func (c closeCheck) checkLines(ctx context.Context, snap *report.Snapshot) error
 // dropped reports whether retention has deleted charges of a line: all of its month, or
 // the oldest ones. It looks at rows, not partitions, because a late charge can recreate a
 // dropped partition.
-func (c closeCheck) readCharges(ctx context.Context, snap *report.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
+func (c closeCheck) readCharges(ctx context.Context, snap *store.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
 	covered, err := readSpans(ctx, snap, sqlFile("covered_hours"), pgx.NamedArgs{"period": c.Period, "uid": c.uid})
 	if err != nil {
 		return nil, nil, err
 	}
-	if charges, err = (report.ChargeReader{Snapshot: snap, Priced: c.detailed()}).Hours(ctx, covered.list()); err != nil {
+	if charges, err = (store.ChargeReader{Snapshot: snap, Priced: c.detailed()}).Hours(ctx, covered.list()); err != nil {
 		return nil, nil, err
 	}
 	retained := spansOf(charges, isFinal)

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
@@ -20,7 +21,7 @@ import (
 
 // checkSettlements settles each month again from the inputs that the close stored. Nothing
 // may remain to be booked. It skips a month whose charges retention has dropped.
-func (c closeCheck) checkSettlements(ctx context.Context, snap *report.Snapshot, d directory, adjustments []statement.Adjustment) error {
+func (c closeCheck) checkSettlements(ctx context.Context, snap *store.Snapshot, d directory, adjustments []statement.Adjustment) error {
 	const sql = "SELECT settlements FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period"
 	records, err := postgres.One[[]settlement.Record](ctx, snap.Tx, snap.Query("the settlements", sql, pgx.NamedArgs{"period": c.Period}))
 	if err != nil {
@@ -39,7 +40,7 @@ func (c closeCheck) checkSettlements(ctx context.Context, snap *report.Snapshot,
 	if c.uid != "" {
 		uids = []string{c.uid}
 	}
-	settler, err := snap.NewSettler(ctx, uids, d.versions)
+	settler, err := report.NewSettler(ctx, snap, uids, d.versions)
 	if settler == nil {
 		return err
 	}
@@ -77,7 +78,7 @@ func (c closeCheck) checkSettlement(month settlement.Month) error {
 
 // checkHours compares the stored inputs with their sources. Charges can become final after
 // the close, so the billed quantity may have grown.
-func (c closeCheck) checkHours(ctx context.Context, snap *report.Snapshot, record settlement.Record) error {
+func (c closeCheck) checkHours(ctx context.Context, snap *store.Snapshot, record settlement.Record) error {
 	current, err := idleMonth(snap, record.Period).Hours(ctx)
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -42,7 +42,7 @@ type CostHour struct {
 //
 // A namespace's cost is divided by time if sources select only all of it, which needs no
 // allocations. Otherwise each day's cost is divided by the larger of usage and request.
-func Costs(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (map[CostOwner]bill.Micros, []CostHour, error) {
+func Costs(ctx context.Context, snap *store.Snapshot, period bill.Period, now time.Time) (map[CostOwner]bill.Micros, []CostHour, error) {
 	hours, err := readHours(ctx, snap, period, now)
 	if err != nil || len(hours) == 0 {
 		return nil, nil, err
@@ -71,7 +71,7 @@ func Costs(ctx context.Context, snap *report.Snapshot, period bill.Period, now t
 const hoursPerDay = 24
 
 type costDivider struct {
-	snap    *report.Snapshot
+	snap    *store.Snapshot
 	spans   []span
 	index   charge.SourceIndex[*span]
 	divided map[string]bool    // See charge.SourceIndex.Divided.

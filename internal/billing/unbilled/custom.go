@@ -12,7 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -47,7 +47,7 @@ func (t *tally) addCustom(ctx context.Context, l *ledger, hours []storedHour, ma
 	return err
 }
 
-func indexSources(ctx context.Context, snap *report.Snapshot, spans []span) (charge.SourceIndex[*span], error) {
+func indexSources(ctx context.Context, snap *store.Snapshot, spans []span) (charge.SourceIndex[*span], error) {
 	byVersion := map[int64][]*span{}
 	for i := range spans {
 		byVersion[spans[i].VersionID] = append(byVersion[spans[i].VersionID], &spans[i])

@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -55,7 +55,7 @@ type storedHour struct {
 }
 
 // readHours returns the hours of a period that have started by now.
-func readHours(ctx context.Context, snap *report.Snapshot, p bill.Period, now time.Time) ([]storedHour, error) {
+func readHours(ctx context.Context, snap *store.Snapshot, p bill.Period, now time.Time) ([]storedHour, error) {
 	if end := hour.Of(now).Add(hour.Length); end.Before(p.To) {
 		p.To = end
 	}

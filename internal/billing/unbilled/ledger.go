@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -29,7 +29,7 @@ type ledgerKey struct {
 	hour  int64 // Unix time.
 }
 
-func readLedger(ctx context.Context, snap *report.Snapshot, catalog meter.Catalog, p bill.Period) (l *ledger, err error) {
+func readLedger(ctx context.Context, snap *store.Snapshot, catalog meter.Catalog, p bill.Period) (l *ledger, err error) {
 	l = &ledger{
 		query:   postgres.CustomQuery{ClusterID: snap.ClusterID, Meters: slices.Sorted(maps.Keys(catalog)), First: p.From, End: p.To},
 		catalog: catalog, entries: map[ledgerKey]postgres.MeterHour{},

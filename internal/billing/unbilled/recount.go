@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -15,7 +15,7 @@ import (
 // Recount returns the totals of a period's hours as a charge run records them. Only metered
 // Subscriptions whose charges for an hour are final count as its payers. It omits hours
 // without final allocations of the snapshot's aggregation.
-func Recount(ctx context.Context, snap *report.Snapshot, period bill.Period) (map[time.Time]charge.Claims, error) {
+func Recount(ctx context.Context, snap *store.Snapshot, period bill.Period) (map[time.Time]charge.Claims, error) {
 	hours, err := readHours(ctx, snap, period, period.To)
 	hours = slices.DeleteFunc(hours, func(h storedHour) bool { return !h.Final || h.Aggregation != snap.Aggregation })
 	if err != nil || len(hours) == 0 {
@@ -25,7 +25,7 @@ func Recount(ctx context.Context, snap *report.Snapshot, period bill.Period) (ma
 	if err != nil {
 		return nil, err
 	}
-	t, err := newTally(ctx, snap, report.Scope{})
+	t, err := newTally(ctx, snap, store.Scope{})
 	byHour := map[time.Time]charge.Claims{}
 	for i := 0; err == nil && i < len(hours); i++ {
 		q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, First: hours[i].Hour, End: hours[i].Hour.Add(hour.Length)}
@@ -38,7 +38,7 @@ func Recount(ctx context.Context, snap *report.Snapshot, period bill.Period) (ma
 }
 
 // readFinalSpans is readSpans with each span cut to its final, metered hours.
-func readFinalSpans(ctx context.Context, snap *report.Snapshot, hours []storedHour) ([]span, error) {
+func readFinalSpans(ctx context.Context, snap *store.Snapshot, hours []storedHour) ([]span, error) {
 	spans, err := readSpans(ctx, snap, hours)
 	if err != nil {
 		return nil, err

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -87,7 +87,7 @@ func (i Item) Names(limit int) string {
 
 // Build computes the report from the stored usage. The scope of the snapshot
 // selects the namespaces of the workloads. Hours after now are left out.
-func Build(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Report, error) {
+func Build(ctx context.Context, snap *store.Snapshot, period bill.Period, now time.Time) (Report, error) {
 	if period.From.After(now) {
 		return Report{}, bill.Invalidf("the period %s has not started: choose an earlier one, such as last-month", period)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -42,7 +42,7 @@ func uidsOf(spans []span) []string {
 }
 
 // readSpans returns the spans that cover hours, which must be sorted and not empty.
-func readSpans(ctx context.Context, snap *report.Snapshot, hours []storedHour) ([]span, error) {
+func readSpans(ctx context.Context, snap *store.Snapshot, hours []storedHour) ([]span, error) {
 	starts := make([]time.Time, len(hours))
 	finalAt := make([]time.Time, len(hours))
 	for i, h := range hours {

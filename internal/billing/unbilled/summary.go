@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -113,7 +113,7 @@ type recordedClaim struct {
 // which outlive retention. It reads allocations only for the newest hours whose totals are
 // missing, and for the last hour of each finding, which supplies the examples.
 // The totals of custom meters have no class or cost, so it reads their newest series.
-func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, now time.Time) (Summary, error) {
+func Summarize(ctx context.Context, snap *store.Snapshot, period bill.Period, now time.Time) (Summary, error) {
 	hours, err := readHours(ctx, snap, period, now)
 	if err != nil {
 		return Summary{}, err
@@ -127,7 +127,7 @@ func Summarize(ctx context.Context, snap *report.Snapshot, period bill.Period, n
 	if err != nil {
 		return Summary{}, err
 	}
-	t, err := newTally(ctx, snap, report.Scope{})
+	t, err := newTally(ctx, snap, store.Scope{})
 	if err != nil {
 		return Summary{}, err
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -24,8 +24,8 @@ const maxBatchHours = 24
 
 // A tally adds up leaks by meter, and by item where it reads the allocations.
 type tally struct {
-	snap  *report.Snapshot
-	scope report.Scope // Of the workloads.
+	snap  *store.Snapshot
+	scope store.Scope // Of the workloads.
 	books charge.PriceBooks
 
 	catalog    meter.Catalog // Not set by Recount.
@@ -51,7 +51,7 @@ type itemSum struct {
 	subscriptions map[Subscription]bool
 }
 
-func newTally(ctx context.Context, snap *report.Snapshot, scope report.Scope) (*tally, error) {
+func newTally(ctx context.Context, snap *store.Snapshot, scope store.Scope) (*tally, error) {
 	books, err := postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
 	return &tally{snap: snap, scope: scope, books: books, claims: charge.Claims{}, items: map[itemKey]*itemSum{}, namespaces: map[string]bool{}}, err
 }
@@ -82,7 +82,7 @@ func (t *tally) addAllocations(ctx context.Context, hours []storedHour) error {
 }
 
 // allocationBatches yields the queries that cover sorted hours.
-func allocationBatches(snap *report.Snapshot, spans []span, hours []storedHour) iter.Seq[postgres.UsageQuery] {
+func allocationBatches(snap *store.Snapshot, spans []span, hours []storedHour) iter.Seq[postgres.UsageQuery] {
 	return func(yield func(postgres.UsageQuery) bool) {
 		for rest := hours; len(rest) > 0; {
 			q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: rest[0].Aggregation, First: rest[0].Hour, End: rest[0].Hour}

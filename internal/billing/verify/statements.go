@@ -8,15 +8,15 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 )
 
 // checkStatements compares the issued invoices (statements) with the stored charges. It
 // prints up to maxShown differences and returns how many there are. It prints nothing for a
 // cluster without invoices.
 func checkStatements(ctx context.Context, pool *pgxpool.Pool, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
-	v, err := statements.Verify(ctx, &report.Store{Pool: pool, ClusterID: s.ClusterID, Aggregation: s.Aggregation}, q)
+	v, err := statements.Verify(ctx, &store.Store{Pool: pool, ClusterID: s.ClusterID, Aggregation: s.Aggregation}, q)
 	if err != nil {
 		return 0, err
 	}

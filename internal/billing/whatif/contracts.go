@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -15,7 +16,7 @@ import (
 
 // Contracts returns the reader of contracts that knows the monthly terms of the prices, or nil
 // if there is no contract.
-func (p *Prices) Contracts(ctx context.Context, s *report.Snapshot) (*report.Contracts, error) {
+func (p *Prices) Contracts(ctx context.Context, s *store.Snapshot) (*report.Contracts, error) {
 	var proposed map[string]contract.Pricing
 	text, err := json.Marshal(p.Offerings)
 	if err == nil {
@@ -24,7 +25,7 @@ func (p *Prices) Contracts(ctx context.Context, s *report.Snapshot) (*report.Con
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the monthly terms: %w", err)
 	}
-	return s.NewContracts(ctx, proposed)
+	return report.NewContracts(ctx, s, proposed)
 }
 
 // nameAccounts gives the versions their accounts of the period's last month, to group by.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -33,7 +33,7 @@ func (r *repricer) countCluster(ctx context.Context, month bill.Period, layers [
 	if !r.countsQuantities || len(meters) == 0 || r.uids == nil && !slices.ContainsFunc(r.subscriptions, omitsMeter) {
 		return nil
 	}
-	cluster := &report.Snapshot{Tx: r.snapshot.Tx, ClusterID: r.snapshot.ClusterID, Aggregation: r.snapshot.Aggregation}
+	cluster := &store.Snapshot{Tx: r.snapshot.Tx, ClusterID: r.snapshot.ClusterID, Aggregation: r.snapshot.Aggregation}
 	all, err := newRepricer(ctx, cluster, Request{Period: month}, r.proposal)
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -70,7 +70,7 @@ type version struct {
 	sources      []charge.Source
 }
 
-func loadInputs(ctx context.Context, s *report.Snapshot, q Request, proposal *rerating.Layer) (in *inputs, err error) {
+func loadInputs(ctx context.Context, s *store.Snapshot, q Request, proposal *rerating.Layer) (in *inputs, err error) {
 	in = &inputs{
 		proposal: proposal, currency: bill.UnknownCurrency,
 		offerings: map[int64]*storedOffering{}, latest: map[string]*storedOffering{}, byName: map[string][]*storedOffering{},
@@ -100,7 +100,7 @@ func loadInputs(ctx context.Context, s *report.Snapshot, q Request, proposal *re
 	return in, in.loadSubscriptions(ctx, s)
 }
 
-func (in *inputs) loadOfferings(ctx context.Context, s *report.Snapshot) error {
+func (in *inputs) loadOfferings(ctx context.Context, s *store.Snapshot) error {
 	q := postgres.NewQuery("read the Offerings", "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
 	err := postgres.Each(ctx, s.Tx, q, func(row *postgres.RecordedOffering) error {
 		o := &storedOffering{id: row.ID, name: row.Namespace + "/" + row.Name, charged: map[meter.Name]bool{}, variants: map[string]*offering{}}
@@ -134,7 +134,7 @@ func (in *inputs) offeringsOf(s *subscription) []*storedOffering {
 	return in.byName[s.history[0].Version.properties.Offering] // The reference is immutable.
 }
 
-func (in *inputs) loadSubscriptions(ctx context.Context, s *report.Snapshot) error {
+func (in *inputs) loadSubscriptions(ctx context.Context, s *store.Snapshot) error {
 	type row struct {
 		postgres.Progress
 

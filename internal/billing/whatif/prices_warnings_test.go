@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -13,7 +13,7 @@ import (
 func TestComputeWarnsAboutTheFile(t *testing.T) {
 	db := billingtest.Released(t)
 	withoutBook := func(file string) string { return strings.SplitN(file, "---", 2)[1] }
-	err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		for want, file := range map[string]string{
 			"ShortFeePeriod (Offering catalogue/managed-web)": edited("1h", "1m"),
 			"LargeDiscount":                     edited("1150", "15"),

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -27,7 +28,7 @@ import (
 type repricer struct {
 	*inputs
 
-	snapshot *report.Snapshot
+	snapshot *store.Snapshot
 	usage    *usageMatcher
 	acc      charge.Accumulator
 
@@ -64,7 +65,7 @@ type keptHours struct {
 	first, firstCharged string
 }
 
-func newRepricer(ctx context.Context, s *report.Snapshot, q Request, proposal *rerating.Layer) (*repricer, error) {
+func newRepricer(ctx context.Context, s *store.Snapshot, q Request, proposal *rerating.Layer) (*repricer, error) {
 	if len(q.By) == 0 {
 		q.By = []bill.Key{bill.BySubscription, bill.ByMeter}
 	}
@@ -84,9 +85,9 @@ func newRepricer(ctx context.Context, s *report.Snapshot, q Request, proposal *r
 		countsBilled: in.monthly || slices.ContainsFunc(slices.Collect(maps.Values(q.Prices.Offerings)), hasMonthlyTerms),
 	}
 	// The quantities of the selected Subscriptions affect the shares of all others.
-	r.settler, err = s.NewSettler(ctx, in.uids, in.properties, sharing...)
+	r.settler, err = report.NewSettler(ctx, s, in.uids, in.properties, sharing...)
 	if r.countsQuantities = r.settler != nil; err == nil && !r.countsQuantities && in.uids != nil {
-		r.countsQuantities, err = s.SharesIdle(ctx)
+		r.countsQuantities, err = report.SharesIdle(ctx, s)
 	}
 	return r, err
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -58,7 +58,7 @@ type Corrected struct {
 
 // Correct applies a Correction on top of the month's re-ratings. It only reads. Its errors
 // are those of Compute. It also refuses to reprice an hour that it cannot reproduce.
-func Correct(ctx context.Context, s *report.Snapshot, c Correction) (Corrected, error) {
+func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, error) {
 	if err := s.RequireBilled(ctx, c.Month); err != nil {
 		return Corrected{}, err
 	}
@@ -136,7 +136,7 @@ func (r *repricer) requireFinalUsage(ctx context.Context) error {
 	})
 }
 
-func earlierLayers(ctx context.Context, s *report.Snapshot, month bill.Period) ([]*rerating.Layer, error) {
+func earlierLayers(ctx context.Context, s *store.Snapshot, month bill.Period) ([]*rerating.Layer, error) {
 	stored, err := s.Reratings(ctx, month)
 	if err != nil {
 		return nil, err

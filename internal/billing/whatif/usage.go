@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -22,7 +22,7 @@ type usageMatcher struct {
 	found   bool                  // At least one allocation was read.
 }
 
-func newUsageMatcher(ctx context.Context, s *report.Snapshot, p bill.Period, in *inputs) (*usageMatcher, error) {
+func newUsageMatcher(ctx context.Context, s *store.Snapshot, p bill.Period, in *inputs) (*usageMatcher, error) {
 	u := &usageMatcher{sources: charge.SourceIndex[*version]{}, matches: map[string][]*version{}}
 	namespaces := map[string]bool{}
 	for _, v := range in.versions {

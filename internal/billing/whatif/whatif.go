@@ -9,7 +9,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -35,7 +35,7 @@ type Result struct {
 // Compute reprices the final charges of a period. It only reads. It returns a
 // *bill.InputError for an unknown Offering, and a *bill.RefusalError if the charges
 // or the usage that it needs are no longer stored.
-func Compute(ctx context.Context, s *report.Snapshot, q Request) (Result, error) {
+func Compute(ctx context.Context, s *store.Snapshot, q Request) (Result, error) {
 	if err := s.RequireRetained(ctx, q.Period); err != nil {
 		return Result{}, err
 	}

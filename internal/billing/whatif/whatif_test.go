@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -66,7 +66,7 @@ func TestCompute(t *testing.T) {
 			}
 			defer func() { _ = tx.Rollback(t.Context()) }()
 			_, changeErr := tx.Exec(t.Context(), "ALTER TABLE subscription_charges DISABLE TRIGGER finalized_charge_is_history;"+tc.change+"; SET TRANSACTION READ ONLY")
-			s, err := db.Store.Within(t.Context(), tx, report.Scope{Namespaces: tc.namespaces})
+			s, err := db.Store.Within(t.Context(), tx, store.Scope{Namespaces: tc.namespaces})
 			if err = errors.Join(changeErr, err); err != nil {
 				t.Fatal(err)
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/api"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -37,7 +38,7 @@ func (o *options) knownAccounts(ctx context.Context) (names []string) {
 	defer cancel()
 	o.account = ""
 	if o.database && o.fleet == nil {
-		_ = o.read(ctx, func(s *report.Snapshot) error {
+		_ = o.read(ctx, func(s *store.Snapshot) error {
 			accounts, err := s.Accounts(ctx)
 			for i := range accounts {
 				names = append(names, accounts[i].Name)

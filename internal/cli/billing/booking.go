@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/config"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -44,12 +44,12 @@ func (o *options) maxAmount() (money.Micros, error) {
 // runBooking validates a request for an adjustment, such as a credit, before it
 // connects. It then stores the adjustment and prints its rows.
 func runBooking[Q interface{ Validate() error }](
-	ctx context.Context, o *options, q Q, book func(context.Context, *report.Store, Q) (statements.BookingResult, error),
+	ctx context.Context, o *options, q Q, book func(context.Context, *store.Store, Q) (statements.BookingResult, error),
 ) error {
 	if err := q.Validate(); err != nil {
 		return err
 	}
-	store, err := o.store(ctx)
+	db, err := o.store(ctx)
 	if err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func runBooking[Q interface{ Validate() error }](
 		return err
 	}
 	o.progress("Preparing the adjustments")
-	booked, err := book(ctx, store, q)
+	booked, err := book(ctx, db, q)
 	if err != nil {
 		return err
 	}

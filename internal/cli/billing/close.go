@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -79,7 +79,7 @@ func rejectEmpty(cmd *cobra.Command, names ...string) error {
 }
 
 func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) error {
-	store, err := o.store(ctx)
+	db, err := o.store(ctx)
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 	if q.Duplicates, err = audit.DuplicateLedgers(ctx, o.located, audit.Request{From: q.Month.From, To: q.Month.To}); err != nil {
 		return err
 	}
-	closed, err := statements.Close(ctx, store, q)
+	closed, err := statements.Close(ctx, db, q)
 	if err != nil {
 		return err
 	}
@@ -123,8 +123,8 @@ func (o *options) warnOfDefaultIssuer(ctx context.Context, q statements.CloseReq
 	if q.Issuer != "" {
 		return nil
 	}
-	return o.read(ctx, func(snap *report.Snapshot) error {
-		last, err := statements.LastClosed(ctx, snap)
+	return o.read(ctx, func(snap *store.Snapshot) error {
+		last, err := snap.LastClosed(ctx)
 		if err == nil && last.From.IsZero() {
 			o.warnf(`this first close has no --issuer, so its statements permanently name the cluster id %q as their issuer; add one, such as --issuer "Platform team"`, snap.ClusterID)
 		}

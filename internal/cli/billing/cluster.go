@@ -5,7 +5,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 )
 
@@ -16,12 +16,12 @@ func (o *options) cluster() (client.Client, error) {
 
 // objectScope returns the namespaces in which to list objects. If no flag decides, it is
 // the given namespace or, if that is empty, the one of the kubeconfig's context.
-func (o *options) objectScope(namespace string) (_ report.Scope, err error) {
+func (o *options) objectScope(namespace string) (_ store.Scope, err error) {
 	if o.database || o.allNamespaces || o.namespaces != nil {
 		return o.scope(), nil
 	}
 	if namespace == "" {
 		namespace, _, err = o.kube.ToRawKubeConfigLoader().Namespace()
 	}
-	return report.Scope{Namespaces: []string{namespace}}, err
+	return store.Scope{Namespaces: []string{namespace}}, err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -162,7 +163,7 @@ func (o *options) knownSubscriptions(ctx context.Context) (all []bill.Subscripti
 	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	if o.database {
-		_ = o.read(ctx, func(s *report.Snapshot) (err error) {
+		_ = o.read(ctx, func(s *store.Snapshot) (err error) {
 			all, err = s.Subtree(ctx, "")
 			return err
 		})

@@ -5,7 +5,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/config"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -26,7 +26,7 @@ func (o *options) settings() (audit.Settings, error) {
 }
 
 // store connects on first use and checks the schema. Run closes the connection.
-func (o *options) store(ctx context.Context) (*report.Store, error) {
+func (o *options) store(ctx context.Context) (*store.Store, error) {
 	if o.opened != nil {
 		return o.opened, nil
 	}
@@ -34,7 +34,7 @@ func (o *options) store(ctx context.Context) (*report.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	store, unused, err := report.Open(ctx, &s.Database, s.Aggregation)
+	db, unused, err := store.Open(ctx, &s.Database, s.Aggregation)
 	use := postgres.Location{Schema: s.Database.Schema, ClusterID: s.Database.Owner.ClusterID}
 	for _, other := range unused {
 		o.warnf("using %s; this cluster also has rows under %s, which may charge the same hours: invoice each hour from only one", use, other)
@@ -44,18 +44,18 @@ func (o *options) store(ctx context.Context) (*report.Store, error) {
 	}
 	s.ClusterID = use.ClusterID
 	s.OtherLedgers = unused
-	o.opened = store
+	o.opened = db
 	o.located = s
-	return store, nil
+	return db, nil
 }
 
 // read calls read with a read-only snapshot in the scope of -n and -A.
-func (o *options) read(ctx context.Context, read func(*report.Snapshot) error) error {
-	store, err := o.store(ctx)
+func (o *options) read(ctx context.Context, read func(*store.Snapshot) error) error {
+	db, err := o.store(ctx)
 	if err != nil {
 		return err
 	}
-	return store.Read(ctx, o.scope(), read)
+	return db.Read(ctx, o.scope(), read)
 }
 
 func (o *options) disconnect(ctx context.Context) {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 )
@@ -26,9 +26,9 @@ func newDeliveriesCommand(o *options) *cobra.Command {
 		Short: "List the deliveries of statements and exports",
 		Example: `  kubectl finops deliveries --database --period last-month
   kubectl finops deliveries --database --undelivered`,
-	}, func(ctx context.Context, store deliveries.Store, f deliveries.Filter) error {
+	}, func(ctx context.Context, db deliveries.Store, f deliveries.Filter) error {
 		f.Open = undelivered
-		all, err := store.List(ctx, f)
+		all, err := db.List(ctx, f)
 		if err != nil {
 			return err
 		}
@@ -59,15 +59,15 @@ such as a month that was closed before the CostJob existed.`,
 }
 
 // resend also warns of a channel that no run has used. The database does not hold the CostJob's destinations.
-func (o *options) resend(ctx context.Context, store deliveries.Store, f deliveries.Filter) (int64, error) {
+func (o *options) resend(ctx context.Context, db deliveries.Store, f deliveries.Filter) (int64, error) {
 	if f.Channel == "" {
-		return store.Resend(ctx, f)
+		return db.Resend(ctx, f)
 	}
-	earlier, err := store.List(ctx, deliveries.Filter{Channel: f.Channel})
+	earlier, err := db.List(ctx, deliveries.Filter{Channel: f.Channel})
 	if err != nil {
 		return 0, err
 	}
-	n, err := store.Resend(ctx, f)
+	n, err := db.Resend(ctx, f)
 	if n > 0 && !slices.ContainsFunc(earlier, func(d delivery.Delivery) bool { return d.Destination != "" }) {
 		o.warnf("no run has had a destination for %[1]s: these deliveries fail unless the MonthClose CostJob has spec.monthClose.delivery.%[1]s; "+
 			"to withdraw them, use deliveries cancel", f.Channel)
@@ -75,8 +75,8 @@ func (o *options) resend(ctx context.Context, store deliveries.Store, f deliveri
 	return n, err
 }
 
-func cancelDeliveries(ctx context.Context, store deliveries.Store, f deliveries.Filter) (int64, error) {
-	return store.Cancel(ctx, f)
+func cancelDeliveries(ctx context.Context, db deliveries.Store, f deliveries.Filter) (int64, error) {
+	return db.Cancel(ctx, f)
 }
 
 type deliveryAction func(context.Context, deliveries.Store, deliveries.Filter) error
@@ -103,11 +103,11 @@ func (o *options) deliveryCommand(cmd *cobra.Command, run deliveryAction) *cobra
 		if err := errors.Join(err, rejectEmpty(cmd, "channel", "to"), f.Validate()); err != nil {
 			return err
 		}
-		store, err := o.store(cmd.Context())
+		db, err := o.store(cmd.Context())
 		if err != nil {
 			return err
 		}
-		return run(cmd.Context(), deliveries.Store{DB: store.Pool, ClusterID: store.ClusterID}, f)
+		return run(cmd.Context(), deliveries.Store{DB: db.Pool, ClusterID: db.ClusterID}, f)
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&period, "period", "", "Select this `MONTH`, such as 2027-01 or last-month")
@@ -118,16 +118,16 @@ func (o *options) deliveryCommand(cmd *cobra.Command, run deliveryAction) *cobra
 
 // changeDeliveries prints the number of changes: as the field key, or after summary.
 func (o *options) changeDeliveries(change func(context.Context, deliveries.Store, deliveries.Filter) (int64, error), key, summary, hint string) deliveryAction {
-	return func(ctx context.Context, store deliveries.Store, f deliveries.Filter) error {
+	return func(ctx context.Context, db deliveries.Store, f deliveries.Filter) error {
 		if f.Number == "" && f.Month.From.IsZero() {
 			return bill.Invalidf("name a statement or a month, such as default-000001 or --period 2027-01")
 		}
-		n, err := change(ctx, store, f)
+		n, err := change(ctx, db, f)
 		if err != nil {
 			return err
 		}
 		if n == 0 {
-			return fmt.Errorf("matching deliveries %w%s", report.ErrNotFound, hint)
+			return fmt.Errorf("matching deliveries %w%s", store.ErrNotFound, hint)
 		}
 		return o.print(result{
 			value: map[string]any{key: n},

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -41,11 +41,11 @@ func (o *options) warnOfReusedName(holders int) {
 	}
 }
 
-// checkNamespaces applies [report.Snapshot.CheckNamespaces] to -n, for the commands that
+// checkNamespaces applies [store.Snapshot.CheckNamespaces] to -n, for the commands that
 // do not go through reports.
 func (o *options) checkNamespaces(ctx context.Context) error {
 	if o.scope().All() {
 		return nil
 	}
-	return o.read(ctx, func(s *report.Snapshot) error { return s.CheckNamespaces(ctx, o.warn) })
+	return o.read(ctx, func(s *store.Snapshot) error { return s.CheckNamespaces(ctx, o.warn) })
 }

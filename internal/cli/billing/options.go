@@ -11,7 +11,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -30,7 +30,7 @@ type options struct {
 	fleet         []string // Nil without --fleet.
 
 	parsed  bool // Until it is set, every error is a usage error.
-	opened  *report.Store
+	opened  *store.Store
 	located audit.Settings // The settings of opened.
 	hubPool *pgxpool.Pool
 	spinner *spinner
@@ -78,9 +78,9 @@ func (o *options) validate(cmd *cobra.Command) error {
 func (o *options) now() time.Time { return o.Now().Add(o.clockOffset).UTC() }
 
 // scope returns the scope of database queries. As in kubectl, -A overrides -n.
-func (o *options) scope() report.Scope {
+func (o *options) scope() store.Scope {
 	if o.allNamespaces {
-		return report.Scope{}
+		return store.Scope{}
 	}
-	return report.Scope{Namespaces: o.namespaces}
+	return store.Scope{Namespaces: o.namespaces}
 }

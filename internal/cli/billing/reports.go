@@ -11,15 +11,15 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/provider-finops/provider-finops/internal/billing/api"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // reports returns the database with --database, and otherwise the billing API.
 func (o *options) reports(ctx context.Context, subscriptions ...string) (api.Reports, error) {
 	if o.database {
-		store, err := o.store(ctx)
-		return api.Database{Store: store, Scope: o.scope(), Account: o.account, Cluster: o.cluster, Now: o.now(), Warn: o.warn}, err
+		db, err := o.store(ctx)
+		return api.Database{Store: db, Scope: o.scope(), Account: o.account, Cluster: o.cluster, Now: o.now(), Warn: o.warn}, err
 	}
 	return o.apiClient(subscriptions...)
 }
@@ -58,9 +58,9 @@ func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
 // authenticate its callers. Requests without a namespace get the scope of -n and -A.
 func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
 	if o.database {
-		store, err := o.store(ctx)
+		db, err := o.store(ctx)
 		return api.DefaultNamespaces(o.scope().Namespaces, &api.Handler{
-			Store:   func(context.Context) (*report.Store, error) { return store, nil },
+			Store:   func(context.Context) (*store.Store, error) { return db, nil },
 			Cluster: sync.OnceValues(o.cluster), Now: o.now,
 		}), err
 	}

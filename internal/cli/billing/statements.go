@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -73,7 +73,7 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter, 
 		return err
 	}
 	list, err := reports.Statements(ctx, filter)
-	if err == nil && len(list.Statements) == 0 || errors.Is(err, report.ErrNotFound) || apierrors.IsNotFound(err) {
+	if err == nil && len(list.Statements) == 0 || errors.Is(err, store.ErrNotFound) || apierrors.IsNotFound(err) {
 		o.warnOfAccountStatements()
 	}
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/gate"
@@ -41,9 +41,9 @@ func (o *options) readTree(ctx context.Context, root string) ([]inspect.Node, er
 	}
 	ref, _ := bill.ParseReference(root) // It is valid or empty.
 	scope, err := o.objectScope(ref.Namespace)
-	var restores report.Restores
+	var restores store.Restores
 	if err == nil && o.database && ref.UID != "" {
-		err = o.read(ctx, func(s *report.Snapshot) (err error) {
+		err = o.read(ctx, func(s *store.Snapshot) (err error) {
 			restores, err = s.Restores(ctx)
 			return err
 		})

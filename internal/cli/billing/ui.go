@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/web"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -74,7 +74,7 @@ func (o *options) checkAccess(ctx context.Context) error {
 	o.progress("Connecting")
 	defer o.stopProgress()
 	if o.database && o.account != "" {
-		return o.read(ctx, func(s *report.Snapshot) error {
+		return o.read(ctx, func(s *store.Snapshot) error {
 			_, err := s.Account(ctx, o.account)
 			return err
 		})

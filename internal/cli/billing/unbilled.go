@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -36,7 +36,7 @@ Hours that cannot be checked are named in warnings. -n selects the workloads' na
 			}
 			o.progress("Matching the usage of " + p.String())
 			var r unbilled.Report
-			err = o.read(cmd.Context(), func(s *report.Snapshot) error {
+			err = o.read(cmd.Context(), func(s *store.Snapshot) error {
 				r, err = unbilled.Build(cmd.Context(), s, p, now)
 				return err
 			})

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/verify"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -71,7 +71,7 @@ func checkBounds(from, to time.Time) error {
 }
 
 func (o *options) verify(ctx context.Context, q verify.Request, subscription string) error {
-	err := o.read(ctx, func(s *report.Snapshot) error {
+	err := o.read(ctx, func(s *store.Snapshot) error {
 		if subscription == "" {
 			return nil
 		}

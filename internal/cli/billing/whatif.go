@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -60,7 +60,7 @@ func (o *options) whatIf(ctx context.Context, q whatif.Request) error {
 	}
 	o.progress("Repricing " + q.Period.String())
 	var repriced whatif.Result
-	err := o.read(ctx, func(s *report.Snapshot) (err error) {
+	err := o.read(ctx, func(s *store.Snapshot) (err error) {
 		repriced, err = whatif.Compute(ctx, s, q)
 		return err
 	})

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
@@ -25,7 +25,7 @@ const defaultIdentity = "test"
 type DB struct {
 	pgtest.DB
 
-	Store *report.Store
+	Store *store.Store
 
 	t      testing.TB
 	lastID int64
@@ -52,7 +52,7 @@ func AddCluster(t testing.TB, database pgtest.DB, id, identity string) *DB {
 }
 
 func wrap(t testing.TB, db pgtest.DB) *DB {
-	return &DB{DB: db, t: t, Store: &report.Store{Pool: db.Pool, ClusterID: Cluster, Aggregation: collection.DefaultAggregation}}
+	return &DB{DB: db, t: t, Store: &store.Store{Pool: db.Pool, ClusterID: Cluster, Aggregation: collection.DefaultAggregation}}
 }
 
 // Period parses a month, day or hour such as 2027-01-15T09. It panics on an error.

@@ -15,37 +15,37 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/api"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 )
 
 var billingAccounts = schema.GroupVersionResource{Group: v1alpha1.Group, Version: v1alpha1.Version, Resource: "billingaccounts"}
 
 // accountScope authorizes the reports of a BillingAccount. kube-apiserver lets every user
 // request them. The review comes first, so that a refusal does not depend on the account.
-func (a *admission) accountScope(ctx context.Context, caller user.Info, name string) (report.Scope, error) {
+func (a *admission) accountScope(ctx context.Context, caller user.Info, name string) (store.Scope, error) {
 	allowed, err := a.mayGetAccount(ctx, caller, name)
 	if err != nil {
-		return report.Scope{}, err
+		return store.Scope{}, err
 	}
 	if !allowed {
-		return report.Scope{}, api.Errorf(http.StatusForbidden, "%s %q is forbidden: User %q cannot get resource %q at the cluster scope",
+		return store.Scope{}, api.Errorf(http.StatusForbidden, "%s %q is forbidden: User %q cannot get resource %q at the cluster scope",
 			billingAccounts.GroupResource(), name, caller.GetName(), billingAccounts.Resource)
 	}
 	// The database may not know yet that the name has a new owner.
 	account, err := a.accounts.Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
-		return report.Scope{}, report.AccountNotFound(name)
+		return store.Scope{}, store.AccountNotFound(name)
 	}
 	if err != nil {
-		return report.Scope{}, fmt.Errorf("cannot get BillingAccount %s: %w", name, err)
+		return store.Scope{}, fmt.Errorf("cannot get BillingAccount %s: %w", name, err)
 	}
 	restored, _, _ := unstructured.NestedString(account.Object, "status", "recordedUID") // The CRD makes it a string.
-	return report.Scope{AccountUID: cmp.Or(restored, string(account.GetUID()))}, nil
+	return store.Scope{AccountUID: cmp.Or(restored, string(account.GetUID()))}, nil
 }
 
 // clusterScope authorizes a cluster-wide report. It has the amounts of accounts only if the
 // caller may get all of them.
-func (a *admission) clusterScope(ctx context.Context, caller user.Info, route api.Route) (report.Scope, error) {
+func (a *admission) clusterScope(ctx context.Context, caller user.Info, route api.Route) (store.Scope, error) {
 	scope := route.Scope()
 	if err := a.authorize(ctx, caller, route.Resource, metav1.NamespaceAll); err != nil || !scope.All() {
 		return scope, err

@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/internal/billing/api"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 )
 
 // admission decides whether, when and in which scope a request runs.
@@ -52,11 +52,11 @@ func newAdmission(config *rest.Config, namespaces coreclient.NamespaceInterface,
 }
 
 // admit is a api.AdmitFunc.
-func (a *admission) admit(ctx context.Context, route api.Route) (report.Scope, func(), error) {
+func (a *admission) admit(ctx context.Context, route api.Route) (store.Scope, func(), error) {
 	caller, _ := request.UserFrom(ctx) // The server has set it.
 	scope, err := a.scope(ctx, caller, route)
 	if err != nil {
-		return report.Scope{}, nil, err
+		return store.Scope{}, nil, err
 	}
 	if route.Account != "" || route.Namespaces != nil {
 		scope.Readable = a.readable(caller)
@@ -67,7 +67,7 @@ func (a *admission) admit(ctx context.Context, route api.Route) (report.Scope, f
 
 // scope authorizes every namespace of a route. kube-apiserver has checked only the one
 // in the path.
-func (a *admission) scope(ctx context.Context, caller user.Info, route api.Route) (report.Scope, error) {
+func (a *admission) scope(ctx context.Context, caller user.Info, route api.Route) (store.Scope, error) {
 	if route.Account != "" {
 		return a.accountScope(ctx, caller, route.Account)
 	}
@@ -91,11 +91,11 @@ func (a *admission) scope(ctx context.Context, caller user.Info, route api.Route
 	return scope, nil
 }
 
-// readable returns a report.Scope's Readable for one request: workloads are named where the
+// readable returns a store.Scope's Readable for one request: workloads are named where the
 // caller may list bills.
-func (a *admission) readable(caller user.Info) func(context.Context, string) (*report.Namespace, error) {
+func (a *admission) readable(caller user.Info) func(context.Context, string) (*store.Namespace, error) {
 	var everywhere *bool
-	return func(ctx context.Context, name string) (*report.Namespace, error) {
+	return func(ctx context.Context, name string) (*store.Namespace, error) {
 		if everywhere == nil {
 			allowed, err := a.mayList(ctx, caller, api.Bills, metav1.NamespaceAll)
 			if err != nil {
@@ -104,7 +104,7 @@ func (a *admission) readable(caller user.Info) func(context.Context, string) (*r
 			everywhere = &allowed
 		}
 		if *everywhere {
-			return &report.Namespace{}, nil
+			return &store.Namespace{}, nil
 		}
 		if len(validation.IsDNS1123Label(name)) > 0 { // Such as OpenCost's __unmounted__.
 			return nil, nil
@@ -117,7 +117,7 @@ func (a *admission) readable(caller user.Info) func(context.Context, string) (*r
 		if err != nil {
 			return nil, client.IgnoreNotFound(err)
 		}
-		return &report.Namespace{UID: string(namespace.UID), Created: namespace.CreationTimestamp.Time}, nil
+		return &store.Namespace{UID: string(namespace.UID), Created: namespace.CreationTimestamp.Time}, nil
 	}
 }
 

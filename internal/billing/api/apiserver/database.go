@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
@@ -16,7 +16,7 @@ import (
 type database struct {
 	settings   audit.Settings
 	connecting *semaphore.Weighted // Unlike a mutex, it honors a request's deadline.
-	store      atomic.Pointer[report.Store]
+	store      atomic.Pointer[store.Store]
 }
 
 func newDatabase(settings audit.Settings) *database {
@@ -24,23 +24,23 @@ func newDatabase(settings audit.Settings) *database {
 	return &database{settings: settings, connecting: semaphore.NewWeighted(1)}
 }
 
-func (d *database) open(ctx context.Context) (*report.Store, error) {
+func (d *database) open(ctx context.Context) (*store.Store, error) {
 	if err := d.connecting.Acquire(ctx, 1); err != nil {
 		return nil, err
 	}
 	defer d.connecting.Release(1)
-	if store := d.store.Load(); store != nil {
-		return store, nil
+	if db := d.store.Load(); db != nil {
+		return db, nil
 	}
 	config := d.settings.Database
 	config.Owner.ClusterID = d.settings.ClusterID
-	store, _, err := report.Open(ctx, &config, d.settings.Aggregation)
-	d.store.Store(store)
-	return store, err
+	db, _, err := store.Open(ctx, &config, d.settings.Aggregation)
+	d.store.Store(db)
+	return db, err
 }
 
 func (d *database) close(ctx context.Context) {
-	if store := d.store.Load(); store != nil {
-		postgres.Close(ctx, store.Pool)
+	if db := d.store.Load(); db != nil {
+		postgres.Close(ctx, db.Pool)
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
@@ -36,10 +37,10 @@ func (p publisher) publishAccounts(ctx context.Context) error {
 		return nil
 	}
 	month := bill.MonthOf(p.pinned.Hour)
-	store := report.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
+	db := store.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
 	var summaries map[string]*report.AccountSummary
-	err := store.Read(ctx, report.Scope{}, func(snapshot *report.Snapshot) (err error) {
-		summaries, err = snapshot.AccountSummaries(ctx, month)
+	err := db.Read(ctx, store.Scope{}, func(snapshot *store.Snapshot) (err error) {
+		summaries, err = report.AccountSummaries(ctx, snapshot, month)
 		return err
 	})
 	for attempt := 1; err == nil && len(summaries) > 0; attempt++ {

@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
@@ -51,11 +52,11 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 			unfinished[s.uid] = budget
 		}
 	}
-	store := report.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
+	db := store.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
 	var checks, last map[string]report.BudgetCheck
-	err := store.Read(ctx, report.Scope{Namespaces: slices.Sorted(maps.Keys(namespaces))}, func(snapshot *report.Snapshot) (err error) {
-		if checks, err = snapshot.CheckBudgets(ctx, month, budgets); err == nil && len(unfinished) > 0 {
-			last, err = snapshot.CheckBudgets(ctx, previous, unfinished)
+	err := db.Read(ctx, store.Scope{Namespaces: slices.Sorted(maps.Keys(namespaces))}, func(snapshot *store.Snapshot) (err error) {
+		if checks, err = report.CheckBudgets(ctx, snapshot, month, budgets); err == nil && len(unfinished) > 0 {
+			last, err = report.CheckBudgets(ctx, snapshot, previous, unfinished)
 		}
 		return err
 	})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 )
@@ -40,9 +41,9 @@ func (s *scenario) runAndCheckLastMonth(hourText string, want *v1alpha1.MonthTot
 	}
 	billed := map[string]int64{}
 	query := report.Query{Period: bill.Period{From: at("2026-04-01T00:00:00Z"), To: at("2026-05-01T00:00:00Z")}}
-	store := report.Store{Pool: s.db.Pool, ClusterID: s.cluster}
-	s.must(store.Read(s.Context(), report.Scope{}, func(snap *report.Snapshot) error {
-		return snap.Entries(s.Context(), query, func(e bill.Entry, _ bill.Micros) error {
+	db := store.Store{Pool: s.db.Pool, ClusterID: s.cluster}
+	s.must(db.Read(s.Context(), store.Scope{}, func(snap *store.Snapshot) error {
+		return report.Entries(s.Context(), snap, query, func(e bill.Entry, _ bill.Micros) error {
 			billed[e.Currency] += int64(e.Amount)
 			return nil
 		})

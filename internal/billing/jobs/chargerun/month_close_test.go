@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
@@ -19,7 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
 
-func (s *scenario) billingStore(tracer pgx.QueryTracer) *report.Store {
+func (s *scenario) billingStore(tracer pgx.QueryTracer) *store.Store {
 	s.Helper()
 	config, err := pgxpool.ParseConfig(s.db.DSN)
 	s.must(err)
@@ -27,14 +27,14 @@ func (s *scenario) billingStore(tracer pgx.QueryTracer) *report.Store {
 	pool, err := pgxpool.NewWithConfig(s.Context(), config)
 	s.must(err)
 	s.Cleanup(pool.Close)
-	return &report.Store{Pool: pool, ClusterID: s.cluster, Aggregation: aggregation}
+	return &store.Store{Pool: pool, ClusterID: s.cluster, Aggregation: aggregation}
 }
 
 // closeMonth issues the statements of a month, even if its charges are incomplete.
-func (s *scenario) closeMonth(store *report.Store, name string) {
+func (s *scenario) closeMonth(db *store.Store, name string) {
 	s.Helper()
 	month := billingtest.Period(name)
-	_, err := statements.Close(s.Context(), store, statements.CloseRequest{
+	_, err := statements.Close(s.Context(), db, statements.CloseRequest{
 		Month: month, Now: month.To, Allow: []string{statements.ReasonChargesNotFinal, statements.ReasonHoursMissing},
 	})
 	s.must(err)
@@ -64,10 +64,10 @@ func TestConformanceChargeRunRacesMonthClose(t *testing.T) {
 			s.createSubscription("late", "hourly", "2027-01-31T23:00:00Z")
 			s.deleteAndDeactivate("ended", "2027-01-31T23:30:00Z")
 			tracer := &pgtest.FaultTracer{At: n, Inject: func(*pgx.Conn) { s.mustRun("2027-02-01T00:00:00Z") }}
-			store := s.billingStore(tracer)
-			s.closeMonth(store, "2027-01")
+			stored := s.billingStore(tracer)
+			s.closeMonth(stored, "2027-01")
 			raced = tracer.Count() >= n // Otherwise the run starts before February's close.
-			s.closeMonth(store, "2027-02")
+			s.closeMonth(stored, "2027-02")
 
 			// web pays three hourly fees, and 1 + 2 + 3 core hours at 7 micros.
 			want := []string{"ended 02 subscription 5000", "late 01 subscription 100", "web 01 cpuHour 42", "web 01 subscription 300"}
@@ -90,8 +90,8 @@ func TestRerateChargedMonth(t *testing.T) {
 	s.createSubscription("web", "cpu", "2027-01-31T23:00:00Z", v1alpha1.UsageSource{Namespace: "app"})
 	s.storeAllocation("2027-01-31T23:00:00Z", "api", "100", s.storeRates("EUR", 31000), true)
 	s.mustRun("2027-02-01T00:00:00Z")
-	store := s.billingStore(nil)
-	s.closeMonth(store, "2027-01")
+	db := s.billingStore(nil)
+	s.closeMonth(db, "2027-01")
 
 	for _, step := range []struct {
 		id   string
@@ -105,7 +105,7 @@ func TestRerateChargedMonth(t *testing.T) {
 		{"r3", 30000, "false"},
 		{"r4", 31000, "true 100000 in 2027-02"},
 	} {
-		result, err := statements.Rerate(t.Context(), store, statements.RerateRequest{
+		result, err := statements.Rerate(t.Context(), db, statements.RerateRequest{
 			Booking: statements.Booking{ID: step.id, Reason: "Wrong rate", Now: at("2027-02-03T00:00:00Z")},
 			Month:   billingtest.Period("2027-01"), MaxAmount: s.settings.MaxAmount,
 			Prices: whatif.Prices{PriceBook: &pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: step.rate}}},

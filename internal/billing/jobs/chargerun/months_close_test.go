@@ -20,6 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
@@ -42,7 +43,7 @@ func (p *play) closeNext() {
 	var estimate map[string]int64
 	if complete {
 		p.note("complete month", month)
-		estimate = p.bill(month, report.Scope{})
+		estimate = p.bill(month, store.Scope{})
 	} else {
 		p.note("incomplete month", month)
 		q.Allow = append(q.Allow, statements.ReasonChargesNotFinal)
@@ -59,7 +60,7 @@ func (p *play) closeNext() {
 			if slices.ContainsFunc(p.subs, func(s *playedSubscription) bool { return s.Account == n.account && !s.recorded }) {
 				continue
 			}
-			wantAmounts(p, "the bill of "+n.name, p.stated(month, n.account), p.bill(month, report.Scope{Namespaces: []string{n.name}, NamespaceUIDs: []string{n.uid}}))
+			wantAmounts(p, "the bill of "+n.name, p.stated(month, n.account), p.bill(month, store.Scope{Namespaces: []string{n.name}, NamespaceUIDs: []string{n.uid}}))
 		}
 	}
 	p.checkAudit(month)
@@ -203,11 +204,11 @@ func (p *play) checkRerating(result statements.BookingResult, before, after map[
 }
 
 // bill returns a month's bill by Subscription and currency.
-func (p *play) bill(month bill.Period, scope report.Scope) map[string]int64 {
+func (p *play) bill(month bill.Period, scope store.Scope) map[string]int64 {
 	p.Helper()
 	amounts := map[string]int64{}
-	p.must(p.store.Read(p.Context(), scope, func(s *report.Snapshot) error {
-		b, err := s.Bill(p.Context(), report.Query{Period: month})
+	p.must(p.store.Read(p.Context(), scope, func(s *store.Snapshot) error {
+		b, err := report.ReadBill(p.Context(), s, report.Query{Period: month})
 		for _, item := range b.Items {
 			for currency, micros := range item.Own {
 				amounts[item.UID+" "+currency] += int64(micros)
@@ -269,7 +270,7 @@ func (p *play) checkExport(start time.Time) {
 		}
 	}
 	var file bytes.Buffer
-	err := p.store.Read(p.Context(), report.Scope{}, func(s *report.Snapshot) error {
+	err := p.store.Read(p.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		_, err := export.Write(p.Context(), s, export.Request{Month: month, Format: export.CSV, Granularity: focus.Day, Version: focus.V14}, &file)
 		return err
 	})

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
@@ -120,7 +120,7 @@ func (p *play) rerate(r *reference.Rerating) {
 		Booking: p.booking(), Month: month, Hours: bill.Period{From: r.From, To: r.To}, Meters: r.Meters, Prices: prices, Subscription: r.UID, MaxAmount: 1e15,
 	}
 	if r.Namespace != "" {
-		q.Scope = report.Scope{Namespaces: []string{r.Namespace}}
+		q.Scope = store.Scope{Namespaces: []string{r.Namespace}}
 	}
 	p.note("rerate", q.ID, q.Hours, r.Meters, r.UID, r.Namespace, file)
 	result, err := statements.Rerate(p.Context(), p.store, q)

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
@@ -102,7 +102,7 @@ type play struct {
 	history reference.History
 	cluster *syntheticAPI
 	api     client.Client
-	store   *report.Store
+	store   *store.Store
 
 	offerings  []intended[reference.Offering]
 	book       intended[*reference.PriceBook]
@@ -134,7 +134,7 @@ func newPlay(t *testing.T, seed uint64, mode playMode, counts map[string]int) *p
 		cluster: &syntheticAPI{}, bookIDs: map[*reference.PriceBook]int64{}, reratings: map[time.Time][]bookedRerating{},
 	}
 	p.api = p.cluster.client()
-	p.store = &report.Store{Pool: p.db.Pool, ClusterID: "synthetic", Aggregation: aggregation}
+	p.store = &store.Store{Pool: p.db.Pool, ClusterID: "synthetic", Aggregation: aggregation}
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("what happened:\n%s", strings.Join(p.steps, "\n"))

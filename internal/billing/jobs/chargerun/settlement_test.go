@@ -11,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -23,7 +24,7 @@ import (
 type lastDay struct {
 	*scenario
 
-	store    *report.Store
+	store    *store.Store
 	cluster  *syntheticAPI
 	tenants  []v1alpha1.Subscription
 	warnings []string
@@ -36,7 +37,7 @@ func lastDayHour(n int) time.Time {
 
 func newLastDay(t *testing.T) *lastDay {
 	d := &lastDay{scenario: &scenario{T: t, db: pgtest.Database(t), cluster: "synthetic"}}
-	d.store = &report.Store{Pool: d.db.Pool, ClusterID: "synthetic", Aggregation: aggregation}
+	d.store = &store.Store{Pool: d.db.Pool, ClusterID: "synthetic", Aggregation: aggregation}
 	d.cluster = &syntheticAPI{generate: func(n int) v1alpha1.Subscription { return d.tenants[n] }}
 	_, err := postgres.EnsureMonths(t.Context(), d.db.Pool, lastDayHour(0), lastDayHour(20))
 	d.must(err)
@@ -123,8 +124,8 @@ func (d *lastDay) close(name, want string) {
 	d.Helper()
 	month, billed := billingtest.Period(name), bill.Sums{}
 	var before report.Bill
-	d.must(d.store.Read(d.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
-		before, err = s.Bill(d.Context(), report.Query{Period: month})
+	d.must(d.store.Read(d.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
+		before, err = report.ReadBill(d.Context(), s, report.Query{Period: month})
 		return err
 	}))
 	closed, err := statements.Close(d.Context(), d.store, statements.CloseRequest{
@@ -215,7 +216,7 @@ func TestIdleFollowsARerating(t *testing.T) {
 	right := bookFile(`cpuHour: "0.05"`)
 	t.Run("Open", func(t *testing.T) {
 		d := mistyped(t)
-		d.must(d.store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
+		d.must(d.store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 			got, err := whatif.Compute(t.Context(), s, whatif.Request{Period: billingtest.Period("2027-01"), Prices: d.prices(right)})
 			if got.Before["EUR"] != 400e6 || got.After["EUR"] != 4e6 {
 				t.Errorf("what-if: got %+v", got.Change)

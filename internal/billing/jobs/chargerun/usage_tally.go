@@ -10,7 +10,7 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -70,7 +70,7 @@ func (w *batchWriter) recountUsage(ctx context.Context, tx pgx.Tx, b batch) erro
 	if !late.From.Before(late.To) {
 		return nil
 	}
-	byHour, err := unbilled.Recount(ctx, &report.Snapshot{Tx: tx, ClusterID: w.db.clusterID, Aggregation: w.db.aggregation}, late)
+	byHour, err := unbilled.Recount(ctx, &store.Snapshot{Tx: tx, ClusterID: w.db.clusterID, Aggregation: w.db.aggregation}, late)
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -72,8 +72,8 @@ func TestRecordedLeaksAgreeWithTheReport(t *testing.T) {
 
 	recorded := s.queryStrings(`SELECT concat_ws(' ', meter, l ->> 'reason', l ->> 'quantity') FROM usage_claims, jsonb_array_elements(unbilled) AS l ORDER BY hour, meter`)
 	got := []string{strings.Join(recorded, ", ")}
-	store, now := report.Store{Pool: s.db.Pool, ClusterID: s.cluster, Aggregation: aggregation}, at("2026-04-01T14:00:00Z")
-	s.must(store.Read(s.Context(), report.Scope{}, func(snap *report.Snapshot) error {
+	db, now := store.Store{Pool: s.db.Pool, ClusterID: s.cluster, Aggregation: aggregation}, at("2026-04-01T14:00:00Z")
+	s.must(db.Read(s.Context(), store.Scope{}, func(snap *store.Snapshot) error {
 		r, err := unbilled.Build(s.Context(), snap, bill.MonthOf(now), now)
 		s.must(err)
 		for _, i := range r.Items {

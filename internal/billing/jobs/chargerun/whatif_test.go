@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -29,7 +30,7 @@ import (
 // chargeRandomCluster charges the same random Subscriptions and usage on every call,
 // for 30 hours across midnight. termsSeed selects the Offerings. If book is not nil, it
 // prices all usage; otherwise three PriceBooks in two currencies do.
-func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBook) (*report.Store, map[string]v1alpha1.Pricing) {
+func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBook) (*store.Store, map[string]v1alpha1.Pricing) {
 	const hours, size = 30, 80
 	r, terms := rand.New(rand.NewPCG(31, 32)), rand.New(rand.NewPCG(termsSeed, 33))
 	s := &scenario{T: t, db: pgtest.Database(t), cluster: "synthetic"}
@@ -68,7 +69,7 @@ func chargeRandomCluster(t *testing.T, termsSeed uint64, book *reference.PriceBo
 		}
 	}
 	s.must(s.runOn(api.client(), syntheticSettings(s.db.DSN), begin.Add(hours*time.Hour)))
-	return &report.Store{Pool: s.db.Pool, ClusterID: s.cluster, Aggregation: aggregation}, offerings
+	return &store.Store{Pool: s.db.Pool, ClusterID: s.cluster, Aggregation: aggregation}, offerings
 }
 
 // A what-if must predict, to the micro, the bill of a charge run at the proposed
@@ -109,12 +110,12 @@ func TestWhatIfPredictsChargeRun(t *testing.T) {
 			}
 			var want bill.Diff
 			var got whatif.Result
-			err = errors.Join(actual.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
+			err = errors.Join(actual.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
 				want, err = report.Compare(month, month, func(p bill.Period) (report.GroupedBill, error) {
-					return s.GroupedBill(t.Context(), report.Query{Period: p, By: keys})
+					return report.ReadGroupedBill(t.Context(), s, report.Query{Period: p, By: keys})
 				})
 				return err
-			}), charged.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) (err error) {
+			}), charged.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
 				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: month, Prices: prices, By: keys})
 				return err
 			}))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
@@ -21,12 +22,12 @@ import (
 
 // Explanations match and price each allocation in Go, so they share no code with the bill by workload.
 func TestWorkloadsAgreeWithExplanations(t *testing.T) {
-	store, _ := chargeRandomCluster(t, 1, nil)
+	db, _ := chargeRandomCluster(t, 1, nil)
 	ctx, begin := t.Context(), at("2026-03-04T20:00:00Z")
-	err := store.Read(ctx, report.Scope{}, func(s *report.Snapshot) error {
+	err := db.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		sum := func(q report.Query, by ...bill.Key) map[string]bill.Sums {
 			q.Period, q.By = bill.MonthOf(begin), by
-			b, err := s.GroupedBill(ctx, q)
+			b, err := report.ReadGroupedBill(ctx, s, q)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -70,7 +71,7 @@ func TestWorkloadsAgreeWithExplanations(t *testing.T) {
 }
 
 // explainByNamespace returns the exact micros of 8 hours by "NAMESPACE CURRENCY".
-func explainByNamespace(ctx context.Context, t *testing.T, s *report.Snapshot, uid string, begin time.Time) map[string]*big.Rat {
+func explainByNamespace(ctx context.Context, t *testing.T, s *store.Snapshot, uid string, begin time.Time) map[string]*big.Rat {
 	t.Helper()
 	var charges []audit.ExplainedCharge
 	for h := begin; h.Before(begin.Add(8 * time.Hour)); h = h.Add(time.Hour) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/spool"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/s3"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
@@ -103,7 +103,7 @@ func (r *run) spoolExport(ctx context.Context, q export.Request, month bill.Peri
 		return nil, err
 	}
 	q.Month = month
-	err = r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) error {
+	err = r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error {
 		_, err := export.Write(ctx, snap, q, file)
 		return err
 	})

@@ -7,8 +7,8 @@ import (
 	"regexp"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -29,8 +29,8 @@ type progress struct {
 
 func (r *run) start(ctx context.Context) (*progress, error) {
 	p := &progress{}
-	err := r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) (err error) {
-		p.lastClosed, err = statements.LastClosed(ctx, snap)
+	err := r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) (err error) {
+		p.lastClosed, err = snap.LastClosed(ctx)
 		return err
 	})
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 )
 
@@ -51,7 +51,7 @@ func (j *Job) Run(ctx context.Context) error {
 	}).Run(ctx, func(ctx context.Context, in execution.Inputs) error {
 		return (&run{
 			Job: j, Inputs: in, spec: in.CostJob.Spec.MonthClose,
-			billing: &report.Store{Pool: in.Pool, ClusterID: cluster, Aggregation: s.Aggregation},
+			billing: &store.Store{Pool: in.Pool, ClusterID: cluster, Aggregation: s.Aggregation},
 			queue:   deliveries.Store{DB: in.Pool, ClusterID: cluster},
 		}).do(ctx)
 	})
@@ -63,7 +63,7 @@ type run struct {
 	execution.Inputs
 
 	spec    *v1alpha1.MonthClose
-	billing *report.Store
+	billing *store.Store
 	queue   deliveries.Store
 }
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/smtp"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
@@ -87,7 +87,7 @@ func (r *run) addressBook(ctx context.Context) (book delivery.AddressBook, err e
 		return book, err
 	}
 	book.Accounts = map[string][]string{}
-	return book, r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) error {
+	return book, r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error {
 		accounts, err := snap.Accounts(ctx)
 		for _, a := range accounts {
 			if a.BillTo != nil {
@@ -100,7 +100,7 @@ func (r *run) addressBook(ctx context.Context) (book delivery.AddressBook, err e
 
 func (r *run) renderPDF(ctx context.Context, number string) (statement.Statement, []byte, error) {
 	var found []statement.Statement
-	err := r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) (err error) {
+	err := r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) (err error) {
 		found, err = statements.List(ctx, snap, statements.Filter{Number: number})
 		return err
 	})

@@ -15,8 +15,8 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 	"github.com/provider-finops/provider-finops/internal/kube"
@@ -72,7 +72,7 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 
 // warnings summarizes those that are stored with a close, which includes what a person allowed.
 func (r *run) warnings(ctx context.Context, month bill.Period) (counts map[string]int32, lines []string, err error) {
-	err = r.billing.Read(ctx, report.Scope{}, func(snap *report.Snapshot) error {
+	err = r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error {
 		stored, err := statements.Warnings(ctx, snap, month)
 		counts, lines = summarize(stored)
 		return err

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/spending"
 )
@@ -94,9 +95,9 @@ func (w *SpendingWatcher) read(ctx context.Context, month bill.Period) ([]promet
 	ctx, cancel := context.WithTimeout(ctx, spendingTimeout)
 	defer cancel()
 	var all spending.Month
-	store := report.Store{Pool: pool, ClusterID: w.clusterID}
-	err = store.Read(ctx, report.Scope{}, func(s *report.Snapshot) (err error) {
-		all, err = s.Spending(ctx, month)
+	db := store.Store{Pool: pool, ClusterID: w.clusterID}
+	err = db.Read(ctx, store.Scope{}, func(s *store.Snapshot) (err error) {
+		all, err = report.Spending(ctx, s, month)
 		return err
 	})
 	if err != nil {

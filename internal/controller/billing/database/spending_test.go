@@ -13,6 +13,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -115,8 +116,8 @@ subscription_forecast_amount globex EUR new globex 0
 subscription_forecast_amount namespace/acme EUR web acme 11.25
 subscription_month_to_date_amount globex EUR new globex 0
 subscription_month_to_date_amount namespace/acme EUR web acme 11.25`)
-	err := db.Store.Read(t.Context(), report.Scope{}, func(s *report.Snapshot) error {
-		b, err := s.Bill(t.Context(), report.Query{Period: billingtest.Period("2027-01")})
+	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		b, err := report.ReadBill(t.Context(), s, report.Query{Period: billingtest.Period("2027-01")})
 		if diff := cmp.Diff(bill.Sums{"EUR": 7e6 + 30e6 + 50e6 + 11.25e6, "USD": 3e6}, b.Total); diff != "" {
 			t.Errorf("the series must add up to the bill: -series, +bill:\n%s", diff)
 		}

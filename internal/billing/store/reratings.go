@@ -1,4 +1,4 @@
-package report
+package store
 
 import (
 	"context"
@@ -25,15 +25,16 @@ type Rerating struct {
 
 // Reratings returns those of a month that are in effect, oldest first.
 func (s *Snapshot) Reratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
-	all, err := s.allReratings(ctx, month)
+	all, err := s.AllReratings(ctx, month)
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
-	undo, err := s.reversals(ctx)
-	return slices.DeleteFunc(all, func(r Rerating) bool { return undo.voids(r.ID) }), err
+	undo, err := s.Reversals(ctx)
+	return slices.DeleteFunc(all, func(r Rerating) bool { return undo.Voids(r.ID) }), err
 }
 
-func (s *Snapshot) allReratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
+// AllReratings is like Reratings, but includes those that were reversed.
+func (s *Snapshot) AllReratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
 	all, err := postgres.All[Rerating](ctx, s.Tx, s.Query("the re-ratings", sqlFile("reratings"), pgx.NamedArgs{"from": month.From, "to": month.To}))
 	for i := range all {
 		r := &all[i]
@@ -59,20 +60,21 @@ func (s *Snapshot) allReratings(ctx context.Context, month bill.Period) ([]Rerat
 	return all, err
 }
 
-// reversals maps the ids of re-ratings and idle shares to those of their reversals.
-type reversals map[string]string
+// Reversals maps the ids of re-ratings and idle shares to those of their reversals.
+type Reversals map[string]string
 
-func (s *Snapshot) reversals(ctx context.Context) (reversals, error) {
+// Reversals returns those of the whole cluster.
+func (s *Snapshot) Reversals(ctx context.Context) (Reversals, error) {
 	const sql = "SELECT DISTINCT reverses, id FROM adjustments WHERE cluster_id = @cluster_id AND reverses IS NOT NULL AND kind IN ('rerate', 'idle', 'terms')"
-	all := reversals{}
+	all := Reversals{}
 	return all, postgres.Each(ctx, s.Tx, s.Query("the reversals", sql, nil), func(r *struct{ Reverses, ID string }) error {
 		all[r.Reverses] = r.ID
 		return nil
 	})
 }
 
-// voids reports whether an id is reversed. A reversal can be reversed in turn.
-func (r reversals) voids(id string) bool {
+// Voids reports whether an id is reversed. A reversal can be reversed in turn.
+func (r Reversals) Voids(id string) bool {
 	reversal, reversed := r[id]
-	return reversed && !r.voids(reversal)
+	return reversed && !r.Voids(reversal)
 }

@@ -1,7 +1,7 @@
-// Package report reads bills from PostgreSQL. It defines which charges and adjustments
-// (credits and corrections), together called entries, belong on a bill, and filters them by
-// namespace in SQL. It has no dependency on Kubernetes or on an output format.
-package report
+// Package store reads the billing data of one cluster from PostgreSQL, in a consistent
+// snapshot that is limited to what the caller may see: Subscriptions, accounts, sums of
+// charges, re-ratings, closes, and what retention has dropped. It computes no amount that is due.
+package store
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package report
+package store
 
 import (
 	"context"
@@ -59,11 +59,11 @@ func (s *Snapshot) UIDs(ctx context.Context, subscription string) ([]string, err
 		return nil, nil
 	}
 	selected, err := s.Subtree(ctx, subscription)
-	return uidsOf(selected), err
+	return UIDsOf(selected), err
 }
 
-// uidsOf never returns nil, which would select all Subscriptions.
-func uidsOf(subscriptions []bill.Subscription) []string {
+// UIDsOf returns the uids of the Subscriptions. It never returns nil, which would select all Subscriptions.
+func UIDsOf(subscriptions []bill.Subscription) []string {
 	uids := make([]string, len(subscriptions))
 	for i := range subscriptions {
 		uids[i] = subscriptions[i].UID

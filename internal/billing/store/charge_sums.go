@@ -1,4 +1,4 @@
-package report
+package store
 
 import (
 	"cmp"
@@ -103,12 +103,14 @@ func (r ChargeReader) month(ctx context.Context, month bill.Period, uids []strin
 	}
 	type row struct {
 		ChargeSum
-		monthHours
+		MonthHours
 	}
 	sums := []ChargeSum{}
 	err := postgres.Each(ctx, s.Tx, s.Query("the charges", sqlFile("stored_month"), args), func(c *row) error {
 		c.Month = month.From.UTC()
-		c.First, c.Last, c.Rows = c.firstHour(), c.lastHour(), c.count()
+		c.First = c.firstHour()
+		c.Last = c.LastHour()
+		c.Rows = c.count()
 		sums = append(sums, c.ChargeSum)
 		return nil
 	})

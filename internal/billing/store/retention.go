@@ -1,0 +1,89 @@
+package store
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// RequireRetained returns a *bill.RefusalError if retention has dropped charges of
+// the period, which would otherwise read as zero.
+func (s *Snapshot) RequireRetained(ctx context.Context, p bill.Period) error {
+	return s.requirePartitions(ctx, p, "subscription_charges", "charges")
+}
+
+// RequireBilled is RequireRetained for a month whose amounts are to be computed again. It
+// also refuses if only some of the charges that statements have billed are left.
+func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Period) error {
+	if err := s.RequireRetained(ctx, month); err != nil {
+		return err
+	}
+	lost, err := postgres.One[bool](ctx, s.Tx, s.Query("the billed charges", sqlFile("billed_exceeds_stored"), pgx.NamedArgs{"from": month.From, "to": month.To}))
+	if err != nil || !lost {
+		return err
+	}
+	return bill.Refuse(bill.Blocker{
+		Reason: bill.ReasonDataDropped, Subject: month.String(),
+		Message: "retention has dropped charges that statements billed for this month; book a correction with adjust instead",
+	})
+}
+
+// RequireAllocations is RequireRetained for the usage that charges are computed from.
+func (s *Snapshot) RequireAllocations(ctx context.Context, p bill.Period) error {
+	return s.requirePartitions(ctx, p, "provider_allocations", "allocations")
+}
+
+// RequireSeries is RequireAllocations for custom meters.
+func (s *Snapshot) RequireSeries(ctx context.Context, p bill.Period, meters []meter.Name) error {
+	if len(meters) == 0 {
+		return nil
+	}
+	dropped, err := postgres.ReadDroppedSeries(ctx, s.Tx, postgres.CustomQuery{ClusterID: s.ClusterID, Meters: meters, First: p.From, End: p.To})
+	if err != nil {
+		return err
+	}
+	blockers := make([]bill.Blocker, len(dropped))
+	for i, d := range dropped {
+		blockers[i] = bill.Blocker{
+			Reason: bill.ReasonDataDropped, Subject: bill.Period{From: d.First, To: d.End}.String(),
+			Message: fmt.Sprintf("retention has dropped the usage of meter %s in this period; choose a later one, or read a closed month with the statements command", d.Meter),
+		}
+	}
+	return bill.Refuse(blockers...)
+}
+
+// Gaps returns the parts of p that retention has dropped from a table.
+func (s *Snapshot) Gaps(ctx context.Context, p bill.Period, table string) ([]bill.Period, error) {
+	return postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
+}
+
+func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {
+	gaps, err := s.Gaps(ctx, p, table)
+	if err != nil {
+		return err
+	}
+	return RefuseDropped(gaps, content)
+}
+
+// RefuseDropped returns a *bill.RefusalError for the gaps, or nil if there are none. content
+// names what was dropped.
+func RefuseDropped(gaps []bill.Period, content string) error {
+	blockers := make([]bill.Blocker, len(gaps))
+	for i, gap := range gaps {
+		blockers[i] = DroppedBlocker(gap.String(), content)
+	}
+	return bill.Refuse(blockers...)
+}
+
+// DroppedBlocker reports that retention has dropped the content of a period.
+func DroppedBlocker(period, content string) bill.Blocker {
+	return bill.Blocker{
+		Reason: bill.ReasonDataDropped, Subject: period,
+		Message: fmt.Sprintf("retention has dropped the %s of this period; choose a later one, or read a closed month with the statements command", content),
+	}
+}
