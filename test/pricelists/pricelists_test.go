@@ -82,7 +82,7 @@ func bill(t *testing.T, list string, start time.Time, usage func(*scraped), want
 	c.collect()
 	c.charge()
 
-	result, err := statements.Close(t.Context(), c.db.Store, statements.CloseRequest{Month: month, Now: month.To.Add(time.Hour)})
+	result, err := statements.Close(t.Context(), c.db.Store, statements.CloseRequest{Month: month.Month(), Now: month.To.Add(time.Hour)})
 	c.must(err)
 	var got []string
 	for _, s := range result.Statements {

@@ -87,14 +87,14 @@ func (c *Client) Explain(ctx context.Context, q explain.Request) (explain.Report
 }
 
 // ExplainAccount shows how a month of c.Account is settled.
-func (c *Client) ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error) {
+func (c *Client) ExplainAccount(ctx context.Context, month bill.Month) (explain.Account, error) {
 	return getJSON[explain.Account](ctx, c, Explanations, url.Values{"period": {month.String()}})
 }
 
 // Statements lists the issued statements.
 func (c *Client) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
 	values := url.Values{"number": {f.Number}}
-	if !f.Month.To.IsZero() {
+	if !f.Month.IsZero() {
 		values.Set("period", f.Month.String())
 	}
 	return getJSON[StatementList](ctx, c, Statements, values)

@@ -92,7 +92,7 @@ func (d Database) Explain(ctx context.Context, q explain.Request) (explain.Repor
 }
 
 // ExplainAccount shows how a month of d.Account is settled.
-func (d Database) ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error) {
+func (d Database) ExplainAccount(ctx context.Context, month bill.Month) (explain.Account, error) {
 	return read(ctx, d, func(s *store.Snapshot) (explain.Account, error) {
 		return explain.BuildAccount(ctx, s, d.Account, month, d.Now)
 	})
@@ -106,7 +106,7 @@ func (d Database) Statements(ctx context.Context, f statements.Filter) (Statemen
 		if err != nil {
 			return list, err
 		}
-		if !last.To.IsZero() {
+		if !last.IsZero() {
 			list.LastClosed = statement.Optional(last.String())
 		}
 		list.Statements, err = statements.List(ctx, s, f)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -22,7 +23,7 @@ func TestTenantsLearnOnlyOfTheirMeters(t *testing.T) {
 		s := db.Subscription(billingtest.Subscription{Namespace: namespace, Name: "web", Offering: "catalogue/" + namespace, CustomMeters: []string{string(m.Name)}})
 		db.Charge(s, billingtest.Charge{Hour: hour, Meter: string(m.Name.WithClass("large")), Micros: 1e6, ExactPrice: "1000000"})
 	}
-	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
 		t.Fatal(err)
 	}
 

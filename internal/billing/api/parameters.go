@@ -100,13 +100,13 @@ func (p *parameters) parseRange(text string) (bill.Period, error) {
 	return bill.ParseRange(text, p.now)
 }
 
-func (p *parameters) parseMonth(text string) (bill.Period, error) {
+func (p *parameters) parseMonth(text string) (bill.Month, error) {
 	return bill.ParseMonth(text, p.now)
 }
 
 // billPeriod reads period, or from and to. The default is the current month.
 func (p *parameters) billPeriod() bill.Period {
-	period := optional(p, "period", bill.MonthOf(p.now), p.parseRange)
+	period := optional(p, "period", bill.MonthOf(p.now).Period(), p.parseRange)
 	from := optional(p, "from", bill.Period{}, p.parsePeriod).From
 	to := optional(p, "to", bill.Period{}, p.parsePeriod).From
 	switch has := p.values.Has; {

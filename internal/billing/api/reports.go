@@ -23,7 +23,7 @@ type Reports interface {
 	Groups(ctx context.Context, q report.Query) (Groups, error)
 	Diff(ctx context.Context, c report.Comparison) (bill.Diff, error)
 	Explain(ctx context.Context, q explain.Request) (explain.Report, error)
-	ExplainAccount(ctx context.Context, month bill.Period) (explain.Account, error)
+	ExplainAccount(ctx context.Context, month bill.Month) (explain.Account, error)
 	Statements(ctx context.Context, f statements.Filter) (StatementList, error)
 	Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error)
 	Margin(ctx context.Context, q margin.Query) (margin.Report, error)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -45,7 +46,7 @@ func TestReusedNamespaceName(t *testing.T) {
 		}
 	}
 	// Statements are numbered by namespace uid: none, first, second, current.
-	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
 		t.Fatal(err)
 	}
 	get := func(namespaceUID, path string) *httptest.ResponseRecorder {
@@ -109,7 +110,7 @@ func TestRestoredNamespaceIsOneAccount(t *testing.T) {
 			db.Exec("INSERT INTO restore_evidence (cluster_id, uid, original_uid, kind) VALUES ('default', md5($1)::uuid, $2, 'label')", s.Name, s.UID)
 		}
 	}
-	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
 		t.Fatal(err)
 	}
 	h := handlerOf(db.Store)

@@ -12,7 +12,7 @@ import (
 )
 
 func parseStatements(p *parameters) responder {
-	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", bill.Period{}, p.parseMonth)}
+	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", 0, p.parseMonth)}
 	switch optional(p, "format", "json", oneOf("json", "csv", "pdf")) {
 	case "csv":
 		return respondFile(f, writeStatementCSV)
@@ -55,7 +55,7 @@ func respondFile(f statements.Filter, write func(context.Context, http.ResponseW
 		file := statementFile{name: "statements", statements: list.Statements, warn: from.Warn}
 		if f.Number != "" {
 			file.name = pdf.BaseName(&list.Statements[0])
-		} else if !f.Month.To.IsZero() {
+		} else if !f.Month.IsZero() {
 			file.name += "-" + f.Month.String()
 		}
 		return write(ctx, w, file)

@@ -7,11 +7,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 func TestOneLargePDFAtATime(t *testing.T) {
-	s := statement.Statement{Period: "2027-01", Total: "0.00", Lines: []statement.Line{{Amount: "0.00"}}}
+	s := statement.Statement{Period: bill.MonthNamed("2027-01"), Total: "0.00", Lines: []statement.Line{{Amount: "0.00"}}}
 	write := func(ctx context.Context, pages int) (int, error) {
 		w := httptest.NewRecorder()
 		err := writeStatementPDF(ctx, w, statementFile{statements: slices.Repeat([]statement.Statement{s}, pages)})

@@ -105,7 +105,7 @@ func BuildExplanation(ctx context.Context, db postgres.DB, scope postgres.Scope,
 		x.Charges = append(x.Charges, c)
 	}
 	if month := (bill.Period{From: q.Period.Start, To: q.Period.End}); month.IsMonth() {
-		if x.IdleShares, err = (postgres.IdleMonth{DB: db, ClusterID: e.ClusterID, Month: month}).BookedShares(ctx, x.Subscription.UID); err != nil {
+		if x.IdleShares, err = (postgres.IdleMonth{DB: db, ClusterID: e.ClusterID, Month: month.Month()}).BookedShares(ctx, x.Subscription.UID); err != nil {
 			return x, err
 		}
 		x.IdleShares = slices.DeleteFunc(x.IdleShares, func(s postgres.BookedShare) bool { return q.Source != "" && s.Meter != q.Source })

@@ -38,7 +38,7 @@ func (s Store) query(purpose, sql string, args pgx.NamedArgs) postgres.Query {
 // A Filter selects deliveries. Unset fields match all.
 type Filter struct {
 	Number      string
-	Month       bill.Period
+	Month       bill.Month
 	Channel     delivery.Channel
 	Destination string
 	Open        bool // Only pending and failed ones; for List.
@@ -62,11 +62,11 @@ func (f Filter) args() pgx.NamedArgs {
 	return pgx.NamedArgs{"number": f.Number, "period": optional(f.Month), "channel": string(f.Channel), "destination": f.Destination, "open": f.Open}
 }
 
-func optional(month bill.Period) any {
-	if month.From.IsZero() {
+func optional(month bill.Month) any {
+	if month.IsZero() {
 		return nil
 	}
-	return month.From
+	return month.Start()
 }
 
 // List returns the selected deliveries, by month and statement.

@@ -16,15 +16,15 @@ import (
 // Start records a run of the CostJob with a uid, and returns the earliest month that it may close
 // and deliver: first or, if that is zero, the month before the CostJob's first run. It also
 // reports whether the CostJob has replaced another.
-func (s Store) Start(ctx context.Context, uid string, first, lastClosed bill.Period, now time.Time) (bill.Period, bool, error) {
+func (s Store) Start(ctx context.Context, uid string, first, lastClosed bill.Month, now time.Time) (bill.Month, bool, error) {
 	type row struct {
-		FirstMonth time.Time
+		FirstMonth bill.Month
 		Replaced   bool
 	}
 	start, err := postgres.One[row](ctx, s.DB, s.query("record the first month", sqlFile("start"), pgx.NamedArgs{
-		"uid": uid, "first_month": optional(first), "first_open": lastClosed.To, "previous_month": bill.MonthOf(now).From.AddDate(0, -1, 0),
+		"uid": uid, "first_month": optional(first), "first_open": lastClosed.End(), "previous_month": bill.MonthOf(now).Start().AddDate(0, -1, 0),
 	}))
-	return bill.MonthOf(start.FirstMonth), start.Replaced, err
+	return start.FirstMonth, start.Replaced, err
 }
 
 // Queue adds the deliveries of the months that were closed since the last call, by anyone, and
@@ -51,7 +51,7 @@ func (s Store) Route(ctx context.Context, channel delivery.Channel, destinations
 	for item, existing := range items {
 		add, supersede := delivery.Route(existing, destinations(existing[0]), fallback)
 		for i, destination := range append(add, supersede...) {
-			periods = append(periods, bill.MonthNamed(item.Period).From)
+			periods = append(periods, item.Period.Start())
 			numbers = append(numbers, item.Number)
 			to = append(to, destination)
 			added = append(added, i < len(add))
@@ -77,9 +77,12 @@ func (s Store) Namespaces(ctx context.Context) (map[string]delivery.NamespaceHis
 
 // CloseIDs returns, by month, an ID for each close with an open upload. It differs between
 // installations, and between two closes of a month.
-func (s Store) CloseIDs(ctx context.Context) (map[string]string, error) {
-	type row struct{ Period, ID string }
-	ids := map[string]string{}
+func (s Store) CloseIDs(ctx context.Context) (map[bill.Month]string, error) {
+	type row struct {
+		Period bill.Month
+		ID     string
+	}
+	ids := map[bill.Month]string{}
 	return ids, postgres.Each(ctx, s.DB, s.query("read the closes", sqlFile("close_ids"), nil), func(r *row) error {
 		ids[r.Period] = r.ID
 		return nil
@@ -110,7 +113,7 @@ func (s Store) Record(ctx context.Context, d delivery.Delivery, stage delivery.S
 
 func (s Store) update(ctx context.Context, sql string, d delivery.Delivery, args pgx.NamedArgs) (bool, error) {
 	maps.Copy(args, pgx.NamedArgs{
-		"period": bill.MonthNamed(d.Period).From, "channel": string(d.Channel), "number": d.Number, "destination": d.Destination, "resends": d.Resends,
+		"period": d.Period.Start(), "channel": string(d.Channel), "number": d.Number, "destination": d.Destination, "resends": d.Resends,
 	})
 	return s.exec(ctx, s.query("record a delivery", sql, args))
 }

@@ -25,8 +25,8 @@ func (c *checker) schema(context.Context) Check {
 	return newCheck(OK, "", "the schema matches this release and contains cluster %s", c.Store.ClusterID)
 }
 
-func (c *checker) previousMonth() bill.Period {
-	return bill.MonthOf(bill.MonthOf(c.Now).From.Add(-time.Hour))
+func (c *checker) previousMonth() bill.Month {
+	return bill.MonthOf(c.Now).Previous()
 }
 
 // readFindings returns the ranges of hours whose billing is incomplete or doubled, in this
@@ -34,7 +34,7 @@ func (c *checker) previousMonth() bill.Period {
 func (c *checker) readFindings(ctx context.Context) (findings []audit.Finding, err error) {
 	err = c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		findings, err = audit.Completeness(ctx, s.Tx, audit.CompletenessQuery{
-			ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: c.previousMonth().From}, Now: c.Now, Grace: c.Grace,
+			ClusterID: s.ClusterID, Aggregation: s.Aggregation, Request: audit.Request{From: c.previousMonth().Start()}, Now: c.Now, Grace: c.Grace,
 		})
 		return err
 	})
@@ -108,10 +108,10 @@ func (c *checker) lastMonth(ctx context.Context) Check {
 	check := newCheck(OK, "", "%s is closed", month)
 	err := c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		closed, err := s.LastClosed(ctx)
-		if err != nil || !closed.From.Before(month.From) {
+		if err != nil || closed >= month {
 			return err
 		}
-		if earliest := month.To.Add(statements.DefaultGrace); c.Now.Before(earliest) {
+		if earliest := month.End().Add(statements.DefaultGrace); c.Now.Before(earliest) {
 			check = newCheck(OK, "", "%s can be closed from %s", month, earliest.Format(time.RFC3339))
 			return nil
 		}

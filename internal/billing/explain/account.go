@@ -58,16 +58,16 @@ type Step struct {
 func (s *Step) Source() string { return string(meter.Name(s.Meter).WithClass(s.Class)) }
 
 // BuildAccount returns the errors of [store.Snapshot.SettleAccount].
-func BuildAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Period, now time.Time) (Account, error) {
+func BuildAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Month, now time.Time) (Account, error) {
 	settled, err := report.SettleAccount(ctx, s, name, month, now)
 	if err != nil {
 		return Account{}, err
 	}
-	billed, err := report.ReadGroupedBill(ctx, s, report.Query{Period: month, Account: name, Now: now})
+	billed, err := report.ReadGroupedBill(ctx, s, report.Query{Period: month.Period(), Account: name, Now: now})
 	if err != nil {
 		return Account{}, err
 	}
-	a := Account{Period: month, Name: name, UID: settled.Account.UID, Estimated: !settled.Closed, Billed: billed.Total, Steps: []Step{}}
+	a := Account{Period: month.Period(), Name: name, UID: settled.Account.UID, Estimated: !settled.Closed, Billed: billed.Total, Steps: []Step{}}
 	terms, err := termsOf(settled, "")
 	a.Terms = append([]MonthlyTerms{}, terms...)
 	all := steps{}
@@ -122,13 +122,13 @@ func (all steps) addLines(settled report.MonthSettlement) (err error) {
 }
 
 // addTerms describes the minimum and the prepaid credits, including those without a line.
-func (all steps) addTerms(account *contract.Account, month bill.Period) error {
+func (all steps) addTerms(account *contract.Account, month bill.Month) error {
 	for _, c := range account.Credits {
 		step := all.get(stepKey{kind: statement.Prepaid, termID: c.ID, currency: c.Currency})
 		available := bill.Micros(*cmp.Or(c.Limit, &c.Available)) // Later months do not lower the limit.
 		step.Available = &available
 		step.Left = new(available + step.Amount)
-		step.Expires = *step.Left > 0 && c.Until == month.String()
+		step.Expires = *step.Left > 0 && c.Until == month
 	}
 	if account.Minimum == nil {
 		return nil

@@ -57,7 +57,7 @@ func (r *Report) addTerms(ctx context.Context, s *store.Snapshot, selected meter
 	if !r.IsMonth() {
 		return nil
 	}
-	settled, err := report.SettleSubscription(ctx, s, r.UID, r.Period)
+	settled, err := report.SettleSubscription(ctx, s, r.UID, r.Period.Month())
 	if err != nil {
 		return err
 	}

@@ -30,20 +30,18 @@ type billingAccounts struct {
 // A monthOf is one month of a Subscription: the month concerned, which may precede the exported one.
 type monthOf struct {
 	uid   string
-	start int64
+	month bill.Month
 }
-
-func newMonthOf(uid string, at time.Time) monthOf { return monthOf{uid, bill.MonthOf(at).From.Unix()} }
 
 // An adjustedMonth is a row of adjusted_months.sql.
 type adjustedMonth struct {
 	UID, AccountUID string
-	Period          time.Time
+	Period          bill.Month
 }
 
 // readAccounts looks up everything in advance, because no query can run while the rows are
 // streamed. selectedUID may be empty.
-func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, month bill.Period, selectedUID string) error {
+func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, month bill.Month, selectedUID string) error {
 	contracts, err := report.NewContracts(ctx, snap, nil)
 	if contracts == nil || err != nil {
 		return err
@@ -63,8 +61,8 @@ func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, mont
 		return err
 	}
 	for i, uid := range s.hours.UIDs {
-		for m := bill.MonthOf(s.hours.First[i]); !m.From.After(s.hours.Last[i]); m = bill.MonthOf(m.To) {
-			months = append(months, adjustedMonth{UID: uid, Period: m.From})
+		for m := bill.MonthOf(s.hours.First[i]); !m.Start().After(s.hours.Last[i]); m = m.Next() {
+			months = append(months, adjustedMonth{UID: uid, Period: m})
 		}
 	}
 	if err := b.add(ctx, contracts, months, month); err != nil {
@@ -82,7 +80,7 @@ func (s *selection) selectMembers(months []adjustedMonth) {
 	all := s.hours
 	members := map[string]bool{}
 	for _, m := range months {
-		if b.of(m.UID, m.Period, m.AccountUID) == b.selected {
+		if b.of(m.UID, m.Period.Start(), m.AccountUID) == b.selected {
 			members[m.UID] = true
 		}
 	}
@@ -98,7 +96,7 @@ func (s *selection) selectMembers(months []adjustedMonth) {
 }
 
 // readAccountNames prefers the details that the month's close stored to the current ones.
-func readAccountNames(ctx context.Context, snap *store.Snapshot, contracts *report.Contracts, month bill.Period) (map[string]*focus.Account, error) {
+func readAccountNames(ctx context.Context, snap *store.Snapshot, contracts *report.Contracts, month bill.Month) (map[string]*focus.Account, error) {
 	current, err := snap.Accounts(ctx)
 	if err != nil {
 		return nil, err
@@ -114,11 +112,11 @@ func readAccountNames(ctx context.Context, snap *store.Snapshot, contracts *repo
 	return byUID, err
 }
 
-func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, months []adjustedMonth, billed bill.Period) error {
+func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, months []adjustedMonth, billed bill.Month) error {
 	terms := map[monthOf]*contract.Account{} // By the uid of the account.
 	for _, m := range months {
-		key := newMonthOf(m.UID, m.Period)
-		concerned := bill.MonthOf(m.Period)
+		key := monthOf{m.UID, m.Period}
+		concerned := m.Period
 		addressee, err := contracts.Addressee(ctx, m.UID, concerned, billed)
 		if err != nil {
 			return err
@@ -131,10 +129,10 @@ func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, 
 		if err != nil {
 			return err
 		}
-		account := monthOf{record.Members[m.UID], key.start}
+		account := monthOf{record.Members[m.UID], key.month}
 		if account.uid != "" && terms[account] == nil {
 			for i := range record.Accounts {
-				terms[monthOf{record.Accounts[i].UID, key.start}] = &record.Accounts[i]
+				terms[monthOf{record.Accounts[i].UID, key.month}] = &record.Accounts[i]
 			}
 		}
 		b.terms[key] = terms[account]
@@ -148,7 +146,7 @@ func (b *billingAccounts) of(uid string, at time.Time, accountUID string) *focus
 	if len(b.byUID) == 0 {
 		return nil
 	}
-	return cmp.Or(b.byUID[accountUID], b.addressees[newMonthOf(uid, at)])
+	return cmp.Or(b.byUID[accountUID], b.addressees[monthOf{uid, bill.MonthOf(at)}])
 }
 
 // excludes reports whether an entry is billed to another account than the selected one.
@@ -158,7 +156,7 @@ func (b *billingAccounts) excludes(e *focus.Entry) bool {
 
 // discount returns the discount that a close has recorded for an entry, or nil.
 func (b *billingAccounts) discount(e *focus.Entry) *contract.Discount {
-	if terms := b.terms[newMonthOf(e.Subscription.UID, e.Start)]; terms != nil {
+	if terms := b.terms[monthOf{e.Subscription.UID, bill.MonthOf(e.Start)}]; terms != nil {
 		return terms.Discount(e.Meter)
 	}
 	return nil

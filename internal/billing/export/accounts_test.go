@@ -155,8 +155,8 @@ func TestAccounts(t *testing.T) {
 	// The late 50 raise January by 45 after its discount, and lower the shortfall by as much. The
 	// allowance moves from b to a.
 	c.addFebruary()
-	issued = closeMonth(t, c.DB, statements.CloseRequest{Month: february})
-	late := exportRows(t, c.DB, export.Request{Month: february})
+	issued = closeMonth(t, c.DB, statements.CloseRequest{Month: february.Month()})
+	late := exportRows(t, c.DB, export.Request{Month: february.Month()})
 	wantTotals(t, issued, late)
 	wantEqual(t, "February", []string{
 		"Acme AG|a|2027-01-01|Credit|Correction||-5|-4.5",
@@ -192,7 +192,7 @@ func TestAccountsEqualStatements(t *testing.T) {
 				s.NamespaceLabels = billingtest.Tenant(map[bool]string{true: "acme", false: "other"}[(s.Namespace == "a") == (i == 0)])
 				*s = h.db.Subscription(*s)
 			}
-			q := export.Request{Month: billingtest.Period(name), Granularity: focus.Granularities()[i]}
+			q := export.Request{Month: bill.MonthNamed(name), Granularity: focus.Granularities()[i]}
 			h.add(q.Month)
 			issued := closeMonth(t, h.db, statements.CloseRequest{Month: q.Month})
 			rows := exportRows(t, h.db, q)
@@ -202,7 +202,7 @@ func TestAccountsEqualStatements(t *testing.T) {
 					t.Errorf("seed %d: a discount has its own row: %v", seed, row)
 				}
 			}
-			files[q.Month] = exportFile(t, h.db, export.Request{Month: q.Month})
+			files[q.Month.Period()] = exportFile(t, h.db, export.Request{Month: q.Month})
 			for _, row := range exportRows(t, h.db, q, "a", "b") {
 				wantEqual(t, "the view of a namespace", "Namespace|"+row["ListCost"], row["BillingAccountType"]+"|"+row["ContractedCost"])
 			}
@@ -210,7 +210,7 @@ func TestAccountsEqualStatements(t *testing.T) {
 			wantEqual(t, name+" of the account", without(rows, "BillingAccountType", "Namespace"), exportRows(t, h.db, q))
 		}
 		for month, file := range files {
-			wantEqual(t, month.String()+" after later closes", string(file), string(exportFile(t, h.db, export.Request{Month: month})))
+			wantEqual(t, month.String()+" after later closes", string(file), string(exportFile(t, h.db, export.Request{Month: month.Month()})))
 		}
 	}
 }

@@ -21,7 +21,7 @@ import (
 
 type sample struct {
 	db    *billingtest.DB
-	month bill.Period
+	month bill.Month
 }
 
 // samples returns real data, and generated months with every kind of row.
@@ -30,20 +30,20 @@ func samples(t *testing.T) map[string]sample {
 	closeMonth(t, released, statements.CloseRequest{})
 	h := newHistory(t, 1)
 	for _, month := range []bill.Period{january, february} {
-		h.add(month)
-		closeMonth(t, h.db, statements.CloseRequest{Month: month})
+		h.add(month.Month())
+		closeMonth(t, h.db, statements.CloseRequest{Month: month.Month()})
 	}
 	march := billingtest.Period("2027-03")
-	h.add(march)
+	h.add(march.Month())
 	custom := customMeters(t)
 	closeMonth(t, custom, statements.CloseRequest{})
 	c := newContracts(t)
 	closeMonth(t, c.DB, statements.CloseRequest{})
 	c.addFebruary()
-	closeMonth(t, c.DB, statements.CloseRequest{Month: february})
+	closeMonth(t, c.DB, statements.CloseRequest{Month: february.Month()})
 	return map[string]sample{
-		"custom": {custom, january}, "released": {released, january}, "closed": {h.db, february}, "open": {h.db, march},
-		"empty": {h.db, billingtest.Period("2026-12")}, "contracts": {c.DB, january}, "contracts settled again": {c.DB, february},
+		"custom": {custom, january.Month()}, "released": {released, january.Month()}, "closed": {h.db, february.Month()}, "open": {h.db, march.Month()},
+		"empty": {h.db, bill.MonthNamed("2026-12")}, "contracts": {c.DB, january.Month()}, "contracts settled again": {c.DB, february.Month()},
 	}
 }
 

@@ -49,7 +49,7 @@ func (t customTerms) price(row *resourceRow) (err error) {
 	var monthHours int64
 	if rate, _ := t.books[row.BookID].Custom.Lookup(row.Meter); rate.PerMonth {
 		month := bill.MonthOf(row.Start)
-		monthHours = int64(month.To.Sub(month.From) / hour.Length)
+		monthHours = int64(month.End().Sub(month.Start()) / hour.Length)
 	}
 	row.Unit = "Units"
 	for i, u := range t.units[row.Meter.Meter()] {

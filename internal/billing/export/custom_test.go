@@ -78,5 +78,5 @@ func TestLateCustomCharges(t *testing.T) {
 	db.Charge(s, billingtest.Charge{Hour: at("2027-01-31T22"), Meter: "calls", ExactPrice: "10000", Micros: 10_000})
 	columns := []string{"ChargeClass", "ListUnitPrice", "PricingUnit", "BilledCost"}
 	wantEqual(t, "January", []string{"|0.010000|Requests|0.010000", "|0.020000|Requests|0.020000"}, project(exportRows(t, db, export.Request{}), columns...))
-	wantEqual(t, "February", []string{"Correction|0.010000|Requests|0.010000"}, project(exportRows(t, db, export.Request{Month: february}), columns...))
+	wantEqual(t, "February", []string{"Correction|0.010000|Requests|0.010000"}, project(exportRows(t, db, export.Request{Month: february.Month()}), columns...))
 }

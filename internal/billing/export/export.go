@@ -26,7 +26,7 @@ const (
 
 // A Request holds the arguments of the export command.
 type Request struct {
-	Month       bill.Period
+	Month       bill.Month
 	Format      Format
 	Granularity focus.Granularity
 	Version     focus.Version
@@ -42,8 +42,8 @@ type Request struct {
 // Validate returns a *bill.InputError for each invalid field.
 func (q Request) Validate() error {
 	var errs []error
-	if !q.Month.IsMonth() {
-		errs = append(errs, bill.Invalidf("invalid --period %s: use a month, such as 2027-01", q.Month))
+	if q.Month.IsZero() {
+		errs = append(errs, bill.Invalidf("--period is missing: use a month, such as 2027-01"))
 	}
 	if q.Format != CSV && q.Format != Parquet {
 		errs = append(errs, bill.Invalidf("invalid --format %q: use csv or parquet", q.Format))
@@ -130,7 +130,7 @@ func (f *File) write(ctx context.Context, snap *store.Snapshot, selected *select
 	if err != nil {
 		return err
 	}
-	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.From)
+	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.Start())
 	lines := newLedger(selected, ofAccounts.lines)
 	encode := func(r *resource) error {
 		entries, err := r.entries(selected, q.Granularity, lines)

@@ -58,7 +58,7 @@ func TestReleasedDatabase(t *testing.T) {
 	t.Run("OpenMonth", func(t *testing.T) {
 		for include, want := range map[bool]map[string]int64{false: {"false": 302_235_798}, true: {"false": 302_235_798, "true": 47_759}} {
 			got := map[string]int64{}
-			for _, row := range exportRows(t, db, export.Request{Month: february, IncludeProvisional: include}) {
+			for _, row := range exportRows(t, db, export.Request{Month: february.Month(), IncludeProvisional: include}) {
 				got[row["x_Provisional"]] += micros(t, row["BilledCost"])
 				wantEqual(t, "invoice and issuer", "|Platform", row["InvoiceId"]+"|"+row["InvoiceIssuerName"])
 			}
@@ -67,7 +67,7 @@ func TestReleasedDatabase(t *testing.T) {
 	})
 
 	t.Run("Empty", func(t *testing.T) {
-		wantEqual(t, "an earlier month", nil, exportRows(t, db, export.Request{Month: billingtest.Period("2026-12")}))
+		wantEqual(t, "an earlier month", nil, exportRows(t, db, export.Request{Month: bill.MonthNamed("2026-12")}))
 		wantEqual(t, "an unknown namespace", nil, exportRows(t, db, export.Request{}, "other"))
 	})
 
@@ -76,7 +76,7 @@ func TestReleasedDatabase(t *testing.T) {
 		must(t, closed.Close())
 		for _, format := range []export.Format{export.CSV, export.Parquet} {
 			err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
-				_, err := export.Write(t.Context(), s, export.Request{Month: january, Format: format, Granularity: focus.Month, Version: focus.V12}, closed)
+				_, err := export.Write(t.Context(), s, export.Request{Month: january.Month(), Format: format, Granularity: focus.Month, Version: focus.V12}, closed)
 				return err
 			})
 			if !errors.Is(err, io.ErrClosedPipe) {
@@ -144,22 +144,22 @@ func TestLateCharges(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web, billingtest.Charge{Hour: at("2027-01-31T22"), Micros: 1e6}, billingtest.Charge{Hour: at("2027-01-31T23"), Micros: 1e6, Provisional: true})
 	closeMonth(t, db, statements.CloseRequest{})
-	rows := func(month bill.Period) []string {
+	rows := func(month bill.Month) []string {
 		return project(exportRows(t, db, export.Request{Month: month, IncludeProvisional: true}), "ChargePeriodStart", "BilledCost", "ChargeClass", "x_Provisional")
 	}
-	wantEqual(t, "February, provisional", []string{"2027-01-31T00:00:00Z|1.000000|Correction|true"}, rows(february))
+	wantEqual(t, "February, provisional", []string{"2027-01-31T00:00:00Z|1.000000|Correction|true"}, rows(february.Month()))
 	db.Exec("UPDATE subscription_charges SET finalized = true WHERE NOT finalized")
-	wantEqual(t, "February, final", []string{"2027-01-31T00:00:00Z|1.000000|Correction|false"}, rows(february))
-	wantEqual(t, "January", []string{"2027-01-31T00:00:00Z|1.000000||false"}, rows(january))
+	wantEqual(t, "February, final", []string{"2027-01-31T00:00:00Z|1.000000|Correction|false"}, rows(february.Month()))
+	wantEqual(t, "January", []string{"2027-01-31T00:00:00Z|1.000000||false"}, rows(january.Month()))
 
 	db.Watermark(web, at("2027-02"))
-	closeMonth(t, db, statements.CloseRequest{Month: february})
+	closeMonth(t, db, statements.CloseRequest{Month: february.Month()})
 	db.Exec("DROP TABLE subscription_charges_2027_01")
-	wantRefusal(t, db, january, "DataDropped")
-	wantRefusal(t, db, february, "DataDropped")
+	wantRefusal(t, db, january.Month(), "DataDropped")
+	wantRefusal(t, db, february.Month(), "DataDropped")
 }
 
-func wantRefusal(t *testing.T, db *billingtest.DB, month bill.Period, text string) {
+func wantRefusal(t *testing.T, db *billingtest.DB, month bill.Month, text string) {
 	t.Helper()
 	for _, format := range []export.Format{export.CSV, export.Parquet} {
 		file, err := tryExport(t, db, export.Request{Month: month, Format: format, Granularity: focus.Hour})
@@ -175,7 +175,7 @@ func TestUnknownCurrency(t *testing.T) {
 	db, web := oneSubscription(t)
 	db.Charge(web, billingtest.Charge{Hour: january.From, Hours: 744, Micros: 1e6}) // Sorts first, and exceeds the output buffer.
 	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "b", Name: "db"}), billingtest.Charge{Hour: january.From, Micros: 2e6, Currency: bill.UnknownCurrency})
-	wantRefusal(t, db, january, "CurrencyUnknown (b/db)")
+	wantRefusal(t, db, january.Month(), "CurrencyUnknown (b/db)")
 	wantEqual(t, "days of the other namespace", 31, len(exportRows(t, db, export.Request{}, "a")))
 
 	closeMonth(t, db, statements.CloseRequest{AssumeCurrency: "CHF"})

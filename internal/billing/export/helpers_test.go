@@ -29,7 +29,7 @@ type record = map[string]string
 
 // tryExport fills in the defaults of the command, with January as the month.
 func tryExport(t *testing.T, db *billingtest.DB, q export.Request, namespaces ...string) ([]byte, error) {
-	q.Month, q.Format = cmp.Or(q.Month, january), cmp.Or(q.Format, export.CSV)
+	q.Month, q.Format = cmp.Or(q.Month, january.Month()), cmp.Or(q.Format, export.CSV)
 	q.Granularity, q.Version = cmp.Or(q.Granularity, focus.Day), cmp.Or(q.Version, focus.V12)
 	var out bytes.Buffer
 	err := db.Store.Read(t.Context(), store.Scope{Namespaces: namespaces}, func(s *store.Snapshot) error {
@@ -81,7 +81,7 @@ func project(rows []record, columns ...string) (lines []string) {
 // every check that can be waived, such as the one for missing hours.
 func closeMonth(t *testing.T, db *billingtest.DB, q statements.CloseRequest) []statement.Statement {
 	t.Helper()
-	q.Month, q.Now, q.Allow = cmp.Or(q.Month, january), at("2028-01"), statements.Waivable
+	q.Month, q.Now, q.Allow = cmp.Or(q.Month, january.Month()), at("2028-01"), statements.Waivable
 	result, err := statements.Close(t.Context(), db.Store, q)
 	must(t, err)
 	return result.Statements

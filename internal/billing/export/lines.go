@@ -33,7 +33,7 @@ type line struct {
 
 // A lineKey identifies a line among those of one Subscription, or among those without one.
 type lineKey struct {
-	month                                     time.Time
+	month                                     bill.Month
 	meter                                     meter.Name
 	account, currency, kind, adjustment, term string
 }
@@ -60,7 +60,7 @@ func (s *selection) sums(lines []*line) lineSums {
 	sums := lineSums{map[lineKey]int{}, map[lineKey]money.Micros{}}
 	for _, l := range lines {
 		a := s.accounts[l.Serial]
-		key := lineKey{l.Period.UTC(), l.Meter, a.uid, a.currency, l.Kind, l.Adjustment, l.Term}
+		key := lineKey{bill.MonthOf(l.Period), l.Meter, a.uid, a.currency, l.Kind, l.Adjustment, l.Term}
 		sums.positions[key] = l.Position
 		sums.differences[key] -= l.Exact
 	}
@@ -96,7 +96,7 @@ func (l *ledger) match(r *resource, e *focus.Entries) error {
 				what = key.kind
 			}
 			return fmt.Errorf(`the stored entries of %s differ from its statement by %s %s (%s, %s); run "provider-finops verify"`,
-				subject, bill.Micros(difference).Decimal(), key.currency, bill.MonthOf(key.month), what)
+				subject, bill.Micros(difference).Decimal(), key.currency, key.month, what)
 		}
 	}
 	return nil
@@ -109,7 +109,7 @@ func (l *ledger) assign(sums lineSums, e *focus.Entry, key lineKey) {
 		return
 	}
 	a := accountOf(e)
-	key.month = bill.MonthOf(e.Start).From
+	key.month = bill.MonthOf(e.Start)
 	key.account = a.uid
 	key.currency = a.currency
 	e.Statement = l.numbers[a]

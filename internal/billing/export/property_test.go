@@ -42,7 +42,7 @@ func (h *history) pick(choices ...string) string { return choices[h.IntN(len(cho
 func (h *history) currency() string { return h.pick("EUR", "EUR", "JPY", "KWD") }
 
 // add finalizes all earlier charges and generates the entries of a month.
-func (h *history) add(month bill.Period) {
+func (h *history) add(month bill.Month) {
 	h.db.Exec("UPDATE subscription_charges SET finalized = true WHERE NOT finalized")
 	for i := range h.subscriptions {
 		s := &h.subscriptions[i]
@@ -60,7 +60,7 @@ func (h *history) add(month bill.Period) {
 }
 
 // charge fills the month's last 28 hours in four blocks. Some of the last are provisional.
-func (h *history) charge(s *billingtest.Subscription, month bill.Period) {
+func (h *history) charge(s *billingtest.Subscription, month bill.Month) {
 	const blocks, hours = 4, 7
 	finalBlocks := h.IntN(blocks + 2)
 	for block := range blocks {
@@ -70,7 +70,7 @@ func (h *history) charge(s *billingtest.Subscription, month bill.Period) {
 		}
 		for _, meter := range []string{"subscription", h.pick("cpuHour", "gpuHour", "networkGb")} {
 			c := billingtest.Charge{
-				Hour: month.To.Add(time.Duration((block-blocks)*hours) * time.Hour), Hours: hours, Meter: meter,
+				Hour: month.End().Add(time.Duration((block-blocks)*hours) * time.Hour), Hours: hours, Meter: meter,
 				Currency: h.currency(), UnitPrice: 35_650, Provisional: block >= finalBlocks,
 			}
 			thousandths := h.Int64N(3) * h.Int64N(1e6)
@@ -85,14 +85,14 @@ func (h *history) charge(s *billingtest.Subscription, month bill.Period) {
 	}
 }
 
-func (h *history) adjust(s *billingtest.Subscription, month bill.Period) {
+func (h *history) adjust(s *billingtest.Subscription, month bill.Month) {
 	kind, amount := h.pick("credit", "correction", "rerate"), 1+h.Int64N(500e6)
 	if kind == "credit" || h.IntN(2) == 0 {
 		amount = -amount
 	}
 	h.db.Exec(`INSERT INTO adjustments (cluster_id, id, subscription_uid, subscription_version_id, period, billing_period, created_at,
 			currency, amount_micros, kind, meter, reason) VALUES ('default', $1, $2, $3, $4, $5, $5, $6, $7, $8, nullif($9, ''), 'Outage, "major"')`,
-		fmt.Sprint(h.Uint64()), s.UID, s.VersionID, at(h.pick("2027-01", month.String())), month.From, h.currency(), amount, kind, h.pick("", "cpuHour", "subscription"))
+		fmt.Sprint(h.Uint64()), s.UID, s.VersionID, at(h.pick("2027-01", month.String())), month.Start(), h.currency(), amount, kind, h.pick("", "cpuHour", "subscription"))
 	h.total += amount
 }
 
@@ -106,7 +106,7 @@ func TestExportEqualsStatements(t *testing.T) {
 			files := map[export.Request][]byte{}
 			var exported int64
 			for i, name := range []string{"2027-01", "2027-02", "2027-03"} {
-				q := export.Request{Month: billingtest.Period(name), Version: focus.V14, Granularity: focus.Granularities()[(i+int(seed))%3]}
+				q := export.Request{Month: bill.MonthNamed(name), Version: focus.V14, Granularity: focus.Granularities()[(i+int(seed))%3]}
 				h.add(q.Month)
 				open := exportRows(t, h.db, q)
 				issued := closeMonth(t, h.db, statements.CloseRequest{Month: q.Month, Issuer: "Issuer of " + name})
@@ -128,8 +128,8 @@ func TestExportEqualsStatements(t *testing.T) {
 			}
 
 			april := billingtest.Period("2027-04")
-			h.add(april)
-			for _, row := range exportRows(t, h.db, export.Request{Month: april, IncludeProvisional: true}) {
+			h.add(april.Month())
+			for _, row := range exportRows(t, h.db, export.Request{Month: april.Month(), IncludeProvisional: true}) {
 				exported += micros(t, row["BilledCost"])
 			}
 			wantEqual(t, "micros in all exports", h.total, exported)

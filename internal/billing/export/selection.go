@@ -56,12 +56,12 @@ func accountOf(e *focus.Entry) account {
 }
 
 // selectMonth limits the selection to a BillingAccount unless accountUID is empty.
-func selectMonth(ctx context.Context, snap *store.Snapshot, month bill.Period, accountUID string) (*selection, error) {
+func selectMonth(ctx context.Context, snap *store.Snapshot, month bill.Month, accountUID string) (*selection, error) {
 	last, err := snap.LastClosed(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := &selection{closed: month.From.Before(last.To), namespaceUIDs: map[string]string{}, accounts: map[int64]account{}, numbers: map[account]string{}}
+	s := &selection{closed: month <= last, namespaceUIDs: map[string]string{}, accounts: map[int64]account{}, numbers: map[account]string{}}
 	s.scoped = !snap.Scope.All()
 	if s.closed {
 		err = s.readClosed(ctx, snap, month, accountUID)
@@ -80,8 +80,8 @@ func selectMonth(ctx context.Context, snap *store.Snapshot, month bill.Period, a
 	if err != nil {
 		return nil, fmt.Errorf("cannot read what %s bills: %w", month, err)
 	}
-	earliest := slices.MinFunc(append([]time.Time{month.From}, s.hours.First...), time.Time.Compare)
-	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.To})
+	earliest := slices.MinFunc(append([]time.Time{month.Start()}, s.hours.First...), time.Time.Compare)
+	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.End()})
 }
 
 func readBases(ctx context.Context, snap *store.Snapshot) (map[sku]pricing.Basis, error) {
@@ -97,14 +97,14 @@ func readBases(ctx context.Context, snap *store.Snapshot) (map[sku]pricing.Basis
 	})
 }
 
-func monthArgs(snap *store.Snapshot, month bill.Period) pgx.NamedArgs {
+func monthArgs(snap *store.Snapshot, month bill.Month) pgx.NamedArgs {
 	args := snap.Args()
-	args["from"] = month.From
-	args["to"] = month.To
+	args["from"] = month.Start()
+	args["to"] = month.End()
 	return args
 }
 
-func (s *selection) readClosed(ctx context.Context, snap *store.Snapshot, month bill.Period, accountUID string) error {
+func (s *selection) readClosed(ctx context.Context, snap *store.Snapshot, month bill.Month, accountUID string) error {
 	type closing struct {
 		Issuer          string
 		AssumedCurrency *string
@@ -140,7 +140,7 @@ func (s *selection) readClosed(ctx context.Context, snap *store.Snapshot, month 
 
 // readOpen selects what invoicing the month now would bill, including late hours: those
 // of earlier months that are on no invoice yet.
-func (s *selection) readOpen(ctx context.Context, snap *store.Snapshot, month bill.Period) error {
+func (s *selection) readOpen(ctx context.Context, snap *store.Snapshot, month bill.Month) error {
 	late, err := statements.LateHours(ctx, snap, month)
 	if err != nil {
 		return err

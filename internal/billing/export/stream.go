@@ -75,7 +75,7 @@ func readResources(ctx context.Context, snap *store.Snapshot, q Request, s *sele
 }
 
 // readAccountRecords returns the adjustments and statement lines that have no Subscription.
-func readAccountRecords(ctx context.Context, snap *store.Snapshot, month bill.Period, s *selection) (*resource, error) {
+func readAccountRecords(ctx context.Context, snap *store.Snapshot, month bill.Month, s *selection) (*resource, error) {
 	r := &resource{}
 	if s.scoped || len(s.billing.byUID) == 0 {
 		return r, nil

@@ -178,7 +178,7 @@ func (s Selection) Diff(ctx context.Context, c report.Comparison) (diff bill.Dif
 
 // Statements returns the statements of each cluster in turn, and the last month that all of
 // them have closed, which is zero if one has closed none.
-func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []statement.Statement, lastClosed bill.Period, err error) {
+func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []statement.Statement, lastClosed bill.Month, err error) {
 	f.Account = s.Account
 	all = []statement.Statement{}
 	err = s.read(ctx, func(session session) error {
@@ -191,7 +191,7 @@ func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []s
 			if err != nil {
 				return err
 			}
-			if first || last.To.Before(lastClosed.To) {
+			if first || last < lastClosed {
 				first = false
 				lastClosed = last
 			}

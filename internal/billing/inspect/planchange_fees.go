@@ -16,7 +16,7 @@ import (
 // A FeeChange compares the fees of a month without and with a replacement.
 type FeeChange struct {
 	Old, New                  ref.Key
-	Month                     bill.Period
+	Month                     bill.Month
 	Before, After, Difference bill.Sums
 }
 
@@ -26,7 +26,7 @@ func (p *planner) feeChanges(after []timeline.Member, outcomes []timeline.Outcom
 	inputs := p.inputs(p.Now)
 	prices := fees{}
 	first := bill.MonthOf(p.At)
-	for _, month := range []bill.Period{first, bill.MonthOf(first.To)} {
+	for _, month := range []bill.Month{first, first.Next()} {
 		for _, r := range p.replacements {
 			c := FeeChange{Old: after[r.old].Key, New: after[r.next].Key, Month: month}
 			ended := activePeriod(&after[r.old], outcomes[r.old])
@@ -69,12 +69,12 @@ func activePeriod(m *timeline.Member, o timeline.Outcome) tick.ActivePeriod {
 }
 
 // add adds the fee that falls due in a month.
-func (f fees) add(sums *bill.Sums, in gate.Input, active tick.ActivePeriod, month bill.Period, currency string) error {
+func (f fees) add(sums *bill.Sums, in gate.Input, active tick.ActivePeriod, month bill.Month, currency string) error {
 	terms, err := f.terms(in)
 	if err != nil || terms.Fee == nil || active.ActivatedAt.IsZero() {
 		return err
 	}
-	amount, err := terms.Fee.Apply(active).Amount(month.From, month.To)
+	amount, err := terms.Fee.Apply(active).Amount(month.Start(), month.End())
 	if err != nil {
 		return err
 	}

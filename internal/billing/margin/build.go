@@ -51,8 +51,8 @@ func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (R
 			b.contracts, err = report.NewContracts(ctx, snap, nil)
 		}
 	}
-	for from := q.Period.From; err == nil && from.Before(q.Period.To); from = bill.MonthOf(from).To {
-		err = b.addMonth(ctx, bill.Period{From: from, To: slices.MinFunc([]time.Time{bill.MonthOf(from).To, q.Period.To}, time.Time.Compare)})
+	for from := q.Period.From; err == nil && from.Before(q.Period.To); from = bill.MonthOf(from).End() {
+		err = b.addMonth(ctx, bill.Period{From: from, To: slices.MinFunc([]time.Time{bill.MonthOf(from).End(), q.Period.To}, time.Time.Compare)})
 	}
 	if err != nil {
 		return Report{}, err
@@ -66,7 +66,7 @@ func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (R
 
 // addMonth adds a period within one month.
 func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
-	month := bill.MonthOf(p.From)
+	month := p.Month()
 	q := report.Query{Period: p, By: slices.DeleteFunc(slices.Clone(b.query.By), func(key bill.Key) bool { return key == bill.ByMonth }), Accrued: b.query.Accrued, Now: b.now}
 	err := report.Entries(ctx, b.snap, q, func(e bill.Entry, provisional bill.Micros) error { return b.addRevenue(month, e, provisional) })
 	if p.From.Before(b.first) {
@@ -112,7 +112,7 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 
 // version returns a Subscription's version with its account in a month. It returns nil if the
 // keys do not need it, or for the ID zero.
-func (b *builder) version(ctx context.Context, id int64, month bill.Period) (*bill.Version, error) {
+func (b *builder) version(ctx context.Context, id int64, month bill.Month) (*bill.Version, error) {
 	stored := b.versions[id]
 	if stored == nil {
 		return stored, nil

@@ -70,7 +70,7 @@ func newTable(keys []bill.Key) *table {
 
 // add adds an entry to a column of its row and of the total. customer replaces the values
 // of a missing Version.
-func (t *table) add(month bill.Period, e bill.Entry, customer string, column func(*row) *bill.Sums) error {
+func (t *table) add(month bill.Month, e bill.Entry, customer string, column func(*row) *bill.Sums) error {
 	if e.Amount == 0 {
 		return nil
 	}
@@ -97,14 +97,14 @@ func (t *table) add(month bill.Period, e bill.Entry, customer string, column fun
 	return errors.Join(column(t.rows[id]).Add(e.Currency, e.Amount), column(&t.total).Add(e.Currency, e.Amount))
 }
 
-func (t *table) addRevenue(month bill.Period, e bill.Entry, provisional bill.Micros) error {
+func (t *table) addRevenue(month bill.Month, e bill.Entry, provisional bill.Micros) error {
 	if e.Kind == string(statement.Prepaid) { // The credit was paid for, so what it covers is revenue.
 		return t.prepaid.Add(e.Currency, -e.Amount)
 	}
 	return errors.Join(t.provisional.Add(e.Currency, provisional), t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue }))
 }
 
-func (t *table) addCost(month bill.Period, owner unbilled.CostOwner, version *bill.Version, amount bill.Micros) error {
+func (t *table) addCost(month bill.Month, owner unbilled.CostOwner, version *bill.Version, amount bill.Micros) error {
 	e := bill.Entry{Version: version, Meter: string(owner.Kind), Currency: owner.Currency, Amount: amount}
 	customer := noSubscription
 	if owner.Unknown {
@@ -117,7 +117,7 @@ func (t *table) addCost(month bill.Period, owner unbilled.CostOwner, version *bi
 	return errors.Join(err, t.add(month, e, customer, func(r *row) *bill.Sums { return &r.unbilled }))
 }
 
-func (t *table) addIdle(month bill.Period, e bill.Entry) error {
+func (t *table) addIdle(month bill.Month, e bill.Entry) error {
 	return t.add(month, e, idleCapacity, func(r *row) *bill.Sums { return &r.idle })
 }
 

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -55,7 +54,7 @@ func letterhead(s *statement.Statement) []row {
 	customer := party(column{x: half, width: half}, "Billed to", s.Customer(), to.Address,
 		[2]string{"Account: ", s.AccountName}, [2]string{"Namespace: ", s.Namespace}, [2]string{"Your reference: ", to.Reference}, [2]string{"Cost center: ", to.CostCenter})
 
-	month := bill.MonthNamed(s.Period)
+	month := s.Period
 	issued := "Not issued"
 	if s.ClosedAt != nil {
 		issued = s.ClosedAt.UTC().Format("2 Jan 2006")
@@ -68,7 +67,7 @@ func letterhead(s *statement.Statement) []row {
 	return slices.Concat(
 		rowsOf(body.with(titleStyle, "Statement")), gap(14*pt), rowsOf(issuer, customer), gap(16*pt), rule(hairline), space(2*pt),
 		rowsOf(fact(0, bodyWidth*3/10, "Number", number(s)), fact(bodyWidth*3/10, bodyWidth/5, "Date", issued),
-			fact(half, bodyWidth/5, "Billing period", statement.Dates(month.From, month.To)), total),
+			fact(half, bodyWidth/5, "Billing period", statement.Dates(month.Start(), month.End())), total),
 		space(4*pt), rule(hairline), gap(14*pt))
 }
 

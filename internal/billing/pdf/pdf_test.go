@@ -43,7 +43,7 @@ func price(from, to int, quantity, unitPrice string) statement.Price {
 }
 
 func line(name string, kind statement.Kind, source meter.Name, micros bill.Micros, details statement.LineDetails) statement.Line {
-	key := statement.LineKey{Name: name, UID: name, Period: "2027-01", Kind: kind, Meter: statement.Optional(source.Meter()), Class: source.Class()}
+	key := statement.LineKey{Name: name, UID: name, Period: bill.MonthNamed("2027-01"), Kind: kind, Meter: statement.Optional(source.Meter()), Class: source.Class()}
 	return statement.Line{LineKey: key, LineDetails: details, Offering: "catalog/standard", Exact: micros}
 }
 
@@ -63,7 +63,7 @@ func credit(name, reason string, micros bill.Micros) statement.Line {
 
 func issued(currency string, lines ...statement.Line) statement.Statement {
 	s := statement.Statement{
-		Number: "INV-000042", Period: "2027-01", ClosedAt: new(day(33)), Currency: currency, Digits: statement.MinorDigits(currency), Lines: lines,
+		Number: "INV-000042", Period: bill.MonthNamed("2027-01"), ClosedAt: new(day(33)), Currency: currency, Digits: statement.MinorDigits(currency), Lines: lines,
 		Issuer: "Platform Services GmbH", IssuerDetails: statement.IssuerDetails{Address: []string{"Königstraße 1", "70173 Stuttgart"}, Email: "billing@example.com", TaxID: "DE123456789"},
 	}
 	s.Namespace, s.Tenant, s.Detailed = "payments", "globex", true
@@ -101,7 +101,7 @@ func contract() statement.Statement {
 	s.Namespace, s.Tenant, s.AccountName = "", "", "acme"
 	s.BillTo = &statement.BillTo{Name: "Nguye\u0302\u0303n & Dvořák s.r.o.", Address: []string{"Οδός Αθηνάς 5", "София, България"}, Reference: "PO-77 (Q1)", CostCenter: "4100"}
 	s.CustomMeters = []meter.Custom{{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}}
-	s.Credits = []statement.Balance{{ID: "starter", Granted: 1000e6, Until: "2027-06"}, {ID: "renewal", Granted: 12000e6, Left: 12000e6, From: "2027-02"}}
+	s.Credits = []statement.Balance{{ID: "starter", Granted: 1000e6, Until: bill.MonthNamed("2027-06")}, {ID: "renewal", Granted: 12000e6, Left: 12000e6, From: bill.MonthNamed("2027-02")}}
 	return s
 }
 
@@ -112,12 +112,12 @@ func explained() statement.Statement {
 	fee := usage("db", meter.Subscription, price(1, 32, "1", "100"))
 	fee.FeePeriod, fee.Ended = "1mo", statement.Ending{At: day(11), MinimumTerm: true}
 	discount := line("", statement.Discount, "", -10e6, statement.LineDetails{Percent: number("10"), Base: 350e6, Earlier: -30e6, OtherLines: 5e6})
-	discount.Period, discount.TermID = "2026-12", "loyalty"
+	discount.Period, discount.TermID = bill.MonthNamed("2026-12"), "loyalty"
 	prepaid := line("", statement.Prepaid, "", -140e6, statement.LineDetails{})
 	prepaid.TermID = "starter"
 	s := issued("EUR", storage, usage("db", "calls", price(1, 32, "9000000000", "0.000001234567890123")), fee, credit("db", "CPU rate fixed ✅", -5e6), discount, prepaid)
 	s.CustomMeters = []meter.Custom{{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}, {Name: "calls", Unit: "\u56de"}}
-	s.Credits = []statement.Balance{{ID: "starter", Granted: 1000e6, Expired: 860e6, Until: "2027-01"}}
+	s.Credits = []statement.Balance{{ID: "starter", Granted: 1000e6, Expired: 860e6, Until: bill.MonthNamed("2027-01")}}
 	return s
 }
 

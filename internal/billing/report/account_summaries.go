@@ -38,7 +38,7 @@ type CreditBalance struct {
 
 // AccountSummaries returns the accounts that exist, by uid, as they stand in the current month.
 // The Snapshot must have no scope. Without accounts it runs one statement.
-func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Period) (map[string]*AccountSummary, error) {
+func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Month) (map[string]*AccountSummary, error) {
 	accounts, err := s.Accounts(ctx)
 	all := map[string]*AccountSummary{}
 	for _, a := range accounts {
@@ -57,8 +57,8 @@ func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Period)
 	if err := r.setBalances(ctx, month, all); err != nil {
 		return nil, err
 	}
-	last := bill.MonthOf(month.From.AddDate(0, -1, 0))
-	if !last.From.Before(r.contracts.closes.FirstOpen()) {
+	last := month.Previous()
+	if !r.contracts.closes.Closed(last) {
 		_, err = sumAccounts(ctx, s, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, ignore, false)
 		return all, err
 	}
@@ -69,7 +69,7 @@ func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Period)
 		AccountUID, Currency string
 		Amount               bill.Micros
 	}
-	return all, postgres.Each(ctx, s.Tx, s.Query("the statements", sqlFile("account_statements"), pgx.NamedArgs{"period": last.From}), func(t *total) error {
+	return all, postgres.Each(ctx, s.Tx, s.Query("the statements", sqlFile("account_statements"), pgx.NamedArgs{"period": last.Start()}), func(t *total) error {
 		return cmp.Or(all[t.AccountUID], &AccountSummary{}).LastMonth.Add(t.Currency, t.Amount)
 	})
 }
@@ -77,9 +77,9 @@ func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Period)
 // sumAccounts adds a month's entries to the selected sums of each account, and passes the rest to
 // others, which may read only their namespace and account.
 func sumAccounts(
-	ctx context.Context, s *store.Snapshot, month bill.Period, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
+	ctx context.Context, s *store.Snapshot, month bill.Month, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
 ) (*entryReader, error) {
-	r, err := newEntryReader(ctx, s, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: month.From}, nil)
+	r, err := newEntryReader(ctx, s, Query{Period: month.Period(), By: []bill.Key{bill.ByAccount}, Now: month.Start()}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +122,7 @@ func sumAccounts(
 	return r, err
 }
 
-func (r *entryReader) setBalances(ctx context.Context, month bill.Period, all map[string]*AccountSummary) error {
+func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map[string]*AccountSummary) error {
 	drawn, err := r.contracts.Drawn(ctx)
 	estimated := map[contract.CreditKey]bill.Micros{}
 	for _, l := range r.estimate.result.Lines {

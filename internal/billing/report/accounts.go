@@ -73,13 +73,13 @@ type membership struct {
 }
 
 // membership returns the recorded accounts of a closed month, or the current ones.
-func (c *Contracts) membership(ctx context.Context, month bill.Period) (*membership, error) {
+func (c *Contracts) membership(ctx context.Context, month bill.Month) (*membership, error) {
 	if m := c.months[month.String()]; m != nil {
 		return m, nil
 	}
-	m := &membership{closed: month.From.Before(c.closes.FirstOpen()), shared: map[string][]*contract.Account{}}
-	m.Record = contract.Record{Period: month, Members: map[string]string{}}
-	recorded := m.closed && c.closes.Covering(month).Period.Equal(month.From)
+	m := &membership{closed: month.Start().Before(c.closes.FirstOpen()), shared: map[string][]*contract.Account{}}
+	m.Record = contract.Record{Period: month.Period(), Members: map[string]string{}}
+	recorded := m.closed && c.closes.Covering(month).Period == month
 	if m.closed {
 		record, err := c.readRecord(ctx, month)
 		if err != nil {
@@ -96,7 +96,7 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 			a.Minimum = nil
 		}
 		// A deleted account can still have Subscriptions whose closing fee is due.
-		if a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.From) {
+		if a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.Start()) {
 			m.Accounts = append(m.Accounts, a)
 		}
 	}
@@ -105,7 +105,7 @@ func (c *Contracts) membership(ctx context.Context, month bill.Period) (*members
 	}
 	c.months[month.String()] = m
 	m.index = contract.NewIndex(m.Accounts)
-	m.Period = month
+	m.Period = month.Period()
 	return m, nil
 }
 
@@ -125,7 +125,7 @@ func (c *Contracts) accountOf(m *membership, uid string) string {
 			candidate.InMonth = l.labels
 		}
 	}
-	if found := m.index.Accounts(candidate, m.Period); len(found) > 0 {
+	if found := m.index.Accounts(candidate, m.Period.Month()); len(found) > 0 {
 		account = found[0].UID
 		if len(found) > 1 && !m.closed { // Recorded selectors cannot be corrected.
 			m.shared[uid] = found
@@ -137,17 +137,17 @@ func (c *Contracts) accountOf(m *membership, uid string) string {
 
 // Addressee returns the account whose statement for the month billed carries a
 // Subscription's amounts of the month concerned, or nil. A nil Contracts has none.
-func (c *Contracts) Addressee(ctx context.Context, uid string, concerned, billed bill.Period) (*contract.Account, error) {
+func (c *Contracts) Addressee(ctx context.Context, uid string, concerned, billed bill.Month) (*contract.Account, error) {
 	if c == nil || len(c.accounts) == 0 {
 		return nil, nil //nolint:nilnil // Having no account is not an error.
 	}
-	for _, month := range []bill.Period{concerned, billed} {
+	for _, month := range []bill.Month{concerned, billed} {
 		m, err := c.membership(ctx, month)
 		if err != nil {
 			return nil, err
 		}
 		account := m.Members[uid]
-		if month.From.Equal(billed.From) { // No close would record the answer for another month.
+		if month.Start().Equal(billed.Start()) { // No close would record the answer for another month.
 			account = c.accountOf(m, uid)
 		}
 		if account != "" {
@@ -159,7 +159,7 @@ func (c *Contracts) Addressee(ctx context.Context, uid string, concerned, billed
 
 // Recorded returns the accounts and members that a month was closed with. It is empty for an
 // open month. The caller must not change it.
-func (c *Contracts) Recorded(ctx context.Context, month bill.Period) (contract.Record, error) {
+func (c *Contracts) Recorded(ctx context.Context, month bill.Month) (contract.Record, error) {
 	m, err := c.membership(ctx, month)
 	if err != nil || !m.closed {
 		return contract.Record{}, err
@@ -200,9 +200,9 @@ func (c *Contracts) MinimumMonths(before time.Time) (starts []time.Time) {
 	for i := range c.accounts {
 		a := &c.accounts[i]
 		first := slices.MaxFunc([]time.Time{a.CreatedAt, c.closes.FirstOpen()}, time.Time.Compare)
-		for month := bill.MonthOf(first); a.Minimum != nil && month.From.Before(before) && a.ExistedAtEndOf(month); month = bill.MonthOf(month.To) {
-			if a.OwesMinimum(month) && !slices.ContainsFunc(starts, month.From.Equal) {
-				starts = append(starts, month.From)
+		for month := bill.MonthOf(first); a.Minimum != nil && month.Start().Before(before) && a.ExistedAtEndOf(month); month = month.Next() {
+			if a.OwesMinimum(month) && !slices.ContainsFunc(starts, month.Start().Equal) {
+				starts = append(starts, month.Start())
 			}
 		}
 	}

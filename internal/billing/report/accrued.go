@@ -77,19 +77,19 @@ func (r *entryReader) accrueContracts(ctx context.Context) error {
 		if m.Period.From.Before(r.estimate.firstOpen) {
 			continue
 		}
-		lines, err := unsettledFees(view, fees, m.Period)
+		lines, err := unsettledFees(view, fees, m.Period.Month())
 		if err != nil {
 			return err
 		}
 		m.Contract = r.contracts.Propose(m.Contract, nil, lines)
-		if m.Contract.Accounts, err = accruedMinimums(view, m.Contract.Accounts, m.Period); err != nil {
+		if m.Contract.Accounts, err = accruedMinimums(view, m.Contract.Accounts, m.Period.Month()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func accruedMinimums(view accrual.View, accounts []contract.Account, month bill.Period) ([]contract.Account, error) {
+func accruedMinimums(view accrual.View, accounts []contract.Account, month bill.Month) ([]contract.Account, error) {
 	accounts = slices.Clone(accounts)
 	for i := range accounts {
 		a := &accounts[i]
@@ -106,7 +106,7 @@ func accruedMinimums(view accrual.View, accounts []contract.Account, month bill.
 	return accounts, nil
 }
 
-func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bill.Period) (lines []settlement.Line, err error) {
+func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bill.Month) (lines []settlement.Line, err error) {
 	for uid, fee := range fees {
 		sums, err := view.Unsettled(&fee.Fee, month)
 		if err != nil {
@@ -114,7 +114,7 @@ func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bi
 		}
 		for currency, amount := range sums {
 			lines = append(lines, settlement.Line{
-				Kind: statement.Charge, UID: uid, VersionID: fee.newest, Period: month.String(), Meter: meter.Subscription, Currency: currency, Amount: money.Micros(amount),
+				Kind: statement.Charge, UID: uid, VersionID: fee.newest, Period: month, Meter: meter.Subscription, Currency: currency, Amount: money.Micros(amount),
 			})
 		}
 	}

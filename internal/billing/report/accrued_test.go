@@ -70,11 +70,11 @@ func TestContractsApplyToAccruedFees(t *testing.T) {
 	// A Subscription's budget has accrued fees but no contract, and an account's amount the reverse.
 	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		uid := running["minimum"].UID
-		checks, err := report.CheckBudgets(t.Context(), s, january, map[string]bill.Budget{uid: {Amount: 1000e6, Currency: "EUR"}})
+		checks, err := report.CheckBudgets(t.Context(), s, january.Month(), map[string]bill.Budget{uid: {Amount: 1000e6, Currency: "EUR"}})
 		if got := checks[uid].Actual; got != 450e6 || err != nil {
 			t.Errorf("the budget counts %d (%v), want 450.00", got, err)
 		}
-		month, err := report.Spending(t.Context(), s, january)
+		month, err := report.Spending(t.Context(), s, january.Month())
 		got := map[string]bill.Micros{}
 		for _, a := range month.Accounts {
 			got[a.Name] = a.Cost["EUR"]

@@ -27,7 +27,7 @@ func (r *entryReader) selectAccount(ctx context.Context) error {
 
 // selectMembers limits the reader to the Subscriptions that may have amounts of an account, in
 // the query's period or in more months.
-func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more ...bill.Period) error {
+func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more ...bill.Month) error {
 	open, err := r.monthsToEstimate(ctx, r.contracts.closes)
 	if err != nil {
 		return err
@@ -52,7 +52,7 @@ func (r *entryReader) ownTree(ctx context.Context, tree []bill.Subscription, lis
 	if r.accountUID == "" {
 		return tree, nil
 	}
-	members, err := r.contracts.Members(ctx, r.accountUID, bill.MonthOf(r.query.Period.To.Add(-1)))
+	members, err := r.contracts.Members(ctx, r.accountUID, r.query.Period.LastMonth())
 	own := setOf(members)
 	for _, sums := range listed {
 		for uid := range sums {
@@ -107,10 +107,7 @@ func (r *entryReader) address(ctx context.Context, e *bill.Entry) (selected bool
 	account := r.contracts.Account(e.AccountUID)
 	if account == nil && r.needsAddressees() {
 		billed := bill.MonthOf(e.Time)
-		concerned := billed
-		if e.Concerns != "" {
-			concerned = bill.MonthNamed(e.Concerns)
-		}
+		concerned := cmp.Or(e.Concerns, billed)
 		if account, err = r.contracts.Addressee(ctx, e.Version.UID, concerned, billed); err != nil {
 			return false, err
 		}

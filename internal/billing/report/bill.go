@@ -56,7 +56,7 @@ func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 		s.ContractsPending = s.ContractsPending || e.Kind != ""
 		err = s.Estimated.Add(e.Currency, e.Amount)
 	}
-	if e.Concerns != "" && e.Concerns < bill.MonthOf(e.Time).String() {
+	if !e.Concerns.IsZero() && e.Concerns < bill.MonthOf(e.Time) {
 		err = errors.Join(err, s.Corrections.Add(e.Currency, e.Amount))
 	}
 	return errors.Join(err, s.Total.Add(e.Currency, e.Amount), s.Provisional.Add(e.Currency, provisional))
@@ -171,7 +171,7 @@ func ReadBill(ctx context.Context, s *store.Snapshot, q Query) (Bill, error) {
 		if c.budget != nil {
 			budgets[c.Version.UID] = *c.budget
 		}
-		if err := c.accrue(q.Period, spent.add); err != nil {
+		if err := c.accrue(q.Period.Month(), spent.add); err != nil {
 			return Bill{}, err
 		}
 	}
@@ -241,7 +241,7 @@ func (r *entryReader) summarize(ctx context.Context, add, addForecast func(bill.
 	}
 	for _, c := range chargeables {
 		summary.IdlePending = summary.IdlePending || c.sharesIdle
-		if err := c.project(q.Period, slices.Contains(q.By, bill.ByDay), r.projecting(ctx, expect)); err != nil {
+		if err := c.project(q.Period.Month(), slices.Contains(q.By, bill.ByDay), r.projecting(ctx, expect)); err != nil {
 			return Summary{}, nil, err
 		}
 	}

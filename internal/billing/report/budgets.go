@@ -21,13 +21,13 @@ type BudgetCheck struct {
 // CheckBudgets compares a month with budgets, which are keyed by Subscription uid. It
 // omits the budgets of Subscriptions that are out of scope. The number of statements does
 // not depend on the number of budgets.
-func CheckBudgets(ctx context.Context, s *store.Snapshot, month bill.Period, budgets map[string]bill.Budget) (map[string]BudgetCheck, error) {
+func CheckBudgets(ctx context.Context, s *store.Snapshot, month bill.Month, budgets map[string]bill.Budget) (map[string]BudgetCheck, error) {
 	all, err := s.Subtree(ctx, "")
 	if err != nil {
 		return nil, err
 	}
 	covered := bill.Covered(all, budgets)
-	r, err := newEntryReader(ctx, s, Query{Period: month}, store.UIDsOf(covered))
+	r, err := newEntryReader(ctx, s, Query{Period: month.Period()}, store.UIDsOf(covered))
 	if err != nil {
 		return nil, err
 	}

@@ -16,25 +16,25 @@ import (
 // changedMonths returns the closed months whose idle shares or, with contracts, any of whose
 // amounts may have changed since the last close, oldest first. Retention has deleted the
 // charges of those in dropped.
-func changedMonths(ctx context.Context, s *store.Snapshot, all store.Closes, contracts bool) (changed, dropped []bill.Period, err error) {
+func changedMonths(ctx context.Context, s *store.Snapshot, all store.Closes, contracts bool) (changed, dropped []bill.Month, err error) {
 	if len(all) == 0 {
 		return nil, nil, nil
 	}
 	// Any Subscription's late charges change the shares of the others.
 	cluster := s.Cluster()
-	last := bill.MonthOf(all[len(all)-1].Period)
+	last := bill.MonthOf(all[len(all)-1].Period.Start())
 	starts, err := postgres.All[time.Time](ctx, cluster.Tx, cluster.Query("the changed months", sqlFile("changed_months"),
-		pgx.NamedArgs{"last": last.From, "contracts": contracts}))
+		pgx.NamedArgs{"last": last.Start(), "contracts": contracts}))
 	if err != nil {
 		return nil, nil, err
 	}
-	late, err := cluster.LateHours(ctx, last.To)
+	late, err := cluster.LateHours(ctx, last.End())
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, hours := range late {
-		for month := bill.MonthOf(hours.FirstHour); !month.From.After(hours.LastHour); month = bill.MonthOf(month.To) {
-			starts = append(starts, month.From)
+		for month := bill.MonthOf(hours.FirstHour); !month.Start().After(hours.LastHour); month = month.Next() {
+			starts = append(starts, month.Start())
 		}
 	}
 	slices.SortFunc(starts, time.Time.Compare)

@@ -38,7 +38,7 @@ func (r *entryReader) useCohorts(keys ...bill.Key) {
 
 // representatives returns a function that maps all versions of a cohort that have the same account
 // in a month to one of them. The function runs no query.
-func (r *entryReader) representatives(ctx context.Context, month bill.Period) (func(*bill.Version) *bill.Version, error) {
+func (r *entryReader) representatives(ctx context.Context, month bill.Month) (func(*bill.Version) *bill.Version, error) {
 	accountOf := func(string) string { return "" }
 	if r.cohorts != nil && r.needsAddressees() && len(r.contracts.accounts) > 0 {
 		m, err := r.contracts.membership(ctx, month)

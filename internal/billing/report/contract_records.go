@@ -25,12 +25,12 @@ type recordLocation struct {
 }
 
 // readRecord returns how the newest close that settled a closed month applied its contracts, or nil.
-func (c *Contracts) readRecord(ctx context.Context, month bill.Period) (*contract.Record, error) {
+func (c *Contracts) readRecord(ctx context.Context, month bill.Month) (*contract.Record, error) {
 	s := c.snapshot
 	what := "the contracts of " + month.String()
-	if c.records.byMonth == nil || month.From.Before(c.records.from) {
-		index := recordIndex{from: month.From, byMonth: map[int64]recordLocation{}}
-		q := s.Query(what, sqlFile("contract_records"), pgx.NamedArgs{"from": month.From, "through": c.closes[len(c.closes)-1].Period})
+	if c.records.byMonth == nil || month.Start().Before(c.records.from) {
+		index := recordIndex{from: month.Start(), byMonth: map[int64]recordLocation{}}
+		q := s.Query(what, sqlFile("contract_records"), pgx.NamedArgs{"from": month.Start(), "through": c.closes.Last().Start()})
 		if err := postgres.Each(ctx, s.Tx, q, func(l *recordLocation) error {
 			index.byMonth[l.Month.Unix()] = *l
 			return nil
@@ -39,7 +39,7 @@ func (c *Contracts) readRecord(ctx context.Context, month bill.Period) (*contrac
 		}
 		c.records = index
 	}
-	l, recorded := c.records.byMonth[month.From.Unix()]
+	l, recorded := c.records.byMonth[month.Start().Unix()]
 	if !recorded {
 		return nil, nil //nolint:nilnil // Having no record is not an error.
 	}

@@ -113,16 +113,16 @@ func (c *Contracts) Charges(s *store.Snapshot) store.ChargeReader {
 }
 
 // AsOf forgets the closes after a month, so that its close can be verified.
-func (c *Contracts) AsOf(closed bill.Period) {
+func (c *Contracts) AsOf(closed bill.Month) {
 	if c != nil {
-		c.closes = slices.DeleteFunc(c.closes, func(m store.Close) bool { return m.Period.After(closed.From) })
+		c.closes = slices.DeleteFunc(c.closes, func(m store.Close) bool { return m.Period > closed })
 		c.records = recordIndex{}
 	}
 }
 
 // A MonthQuery selects the inputs of one month's contracts.
 type MonthQuery struct {
-	Period bill.Period
+	Period bill.Month
 
 	// Charges are the month's charges. If nil, they are read: for the Subscriptions in UIDs,
 	// or all, and through each one's hour in Through, or all.
@@ -136,7 +136,7 @@ type MonthQuery struct {
 	AsCharged bool
 
 	// Verified, if set, is the close to reproduce; see [Contracts.AsOf].
-	Verified *bill.Period
+	Verified *bill.Month
 }
 
 // Month returns the Contract of a month: on the recorded terms if it is closed, and on the
@@ -183,9 +183,9 @@ func (c *Contracts) readLines(ctx context.Context, month *settlement.Contract, q
 			month.Base = append(month.Base, q.Charges[i].Line(assumed))
 		}
 	}
-	args := pgx.NamedArgs{"from": q.Period.From, "before": nil, "uids": q.UIDs}
+	args := pgx.NamedArgs{"from": q.Period.Start(), "before": nil, "uids": q.UIDs}
 	if q.Verified != nil {
-		args["before"] = q.Verified.To
+		args["before"] = q.Verified.End()
 	}
 	return postgres.Each(ctx, s.Tx, s.Query("the adjustments", sqlFile("month_adjustments"), args), func(l *settlement.Line) error {
 		if l.Kind.Contractual() {
@@ -203,7 +203,7 @@ func (c *Contracts) layers(ctx context.Context, month *settlement.Contract, reco
 	if recorded {
 		read = c.snapshot.AllReratings
 	}
-	all, err := read(ctx, month.Period)
+	all, err := read(ctx, month.Period.Month())
 	inEffect := []string{}
 	for i := range all {
 		if !recorded || slices.Contains(month.Reratings, all[i].ID) {
@@ -317,17 +317,17 @@ func (c *Contracts) balances(ctx context.Context) (map[contract.CreditKey]money.
 // Attach gives each of the months that a close settles its Contract. It adds the closed months
 // whose contracts have changed, and returns those that retention has dropped. months, which may
 // be empty, are from a Settler, and last is the open month.
-func (c *Contracts) Attach(ctx context.Context, months []settlement.Month, last MonthQuery) (all []settlement.Month, dropped []bill.Period, err error) {
-	var periods []bill.Period
-	if last.Period.From.Equal(c.closes.FirstOpen()) || last.Through != nil {
+func (c *Contracts) Attach(ctx context.Context, months []settlement.Month, last MonthQuery) (all []settlement.Month, dropped []bill.Month, err error) {
+	var periods []bill.Month
+	if last.Period.Start().Equal(c.closes.FirstOpen()) || last.Through != nil {
 		if periods, dropped, err = changedMonths(ctx, c.snapshot, c.closes, true); err != nil {
 			return nil, nil, err
 		}
 	}
 	for _, period := range append(periods, last.Period) {
-		m := settlement.Month{Record: settlement.Record{Period: period}}
+		m := settlement.Month{Record: settlement.Record{Period: period.Period()}}
 		q := last
-		if i := slices.IndexFunc(months, func(m settlement.Month) bool { return m.Period.From.Equal(period.From) }); i >= 0 {
+		if i := slices.IndexFunc(months, func(m settlement.Month) bool { return m.Period.From.Equal(period.Start()) }); i >= 0 {
 			m = months[i]
 		}
 		q.Period = period
@@ -343,7 +343,7 @@ func (c *Contracts) Attach(ctx context.Context, months []settlement.Month, last 
 }
 
 // Members returns the uids of the Subscriptions that belong to an account in any of the months.
-func (c *Contracts) Members(ctx context.Context, accountUID string, months ...bill.Period) ([]string, error) {
+func (c *Contracts) Members(ctx context.Context, accountUID string, months ...bill.Month) ([]string, error) {
 	members := map[string]bool{}
 	for _, month := range months {
 		m, err := c.membership(ctx, month)
@@ -362,7 +362,7 @@ func (c *Contracts) Members(ctx context.Context, accountUID string, months ...bi
 // bound returns those of the selected Subscriptions whose charges a contract can change in a month:
 // the members of accounts with a discount, minimum or credit. It returns selected, where nil is all,
 // if there are monthly terms or if those are most of the Subscriptions.
-func (c *Contracts) bound(ctx context.Context, month bill.Period, selected []string) ([]string, error) {
+func (c *Contracts) bound(ctx context.Context, month bill.Month, selected []string) ([]string, error) {
 	if len(c.distinct) > 0 {
 		return selected, nil
 	}

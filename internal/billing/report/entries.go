@@ -53,7 +53,7 @@ func (q Query) CheckForecast(now time.Time) error {
 	switch month := bill.MonthOf(now); {
 	case !q.Forecast:
 		return nil
-	case !q.Period.IsMonth() || !q.Period.From.Equal(month.From):
+	case !q.Period.IsMonth() || !q.Period.From.Equal(month.Start()):
 		return bill.Invalidf("only the current month, %s, has a forecast: select no other period or number of months", month)
 	case q.FinalOnly:
 		return bill.Invalidf("a forecast covers charges that are not final: leave out final-only")
@@ -133,7 +133,7 @@ func newEntryReader(ctx context.Context, s *store.Snapshot, q Query, uids []stri
 	r := &entryReader{snapshot: s, query: q, uids: uids, versions: versions, withAccounts: uids == nil, inAccount: map[accountVersion]*bill.Version{}}
 	r.period = q.Period
 	if q.Accrued {
-		r.query.Period.From = bill.MonthOf(q.Period.From).From
+		r.query.Period.From = q.Period.Month().Start()
 	}
 	if r.contracts, err = newContracts(ctx, s, nil, r.namesAccounts()); err != nil || q.Account == "" {
 		return r, err

@@ -38,8 +38,8 @@ type estimate struct {
 // estimatedPeriod returns the part of the bill in which months start.
 func (r *entryReader) estimatedPeriod() bill.Period {
 	p := r.query.Period
-	if first := bill.MonthOf(p.From); first.From.Before(p.From) {
-		p.From = first.To
+	if first := p.Month(); first.Start().Before(p.From) {
+		p.From = first.End()
 	}
 	if r.query.FinalOnly {
 		p.From = p.To
@@ -69,7 +69,7 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) err
 	r.estimate.result.Contracts = nil // They hold a copy of every charge.
 	r.shares = map[string]map[forecast.Source]bill.Micros{}
 	return r.visitLines(r.estimate.result.Lines, func(e bill.Entry) error {
-		if e.Kind == "" && e.Concerns == bill.MonthOf(e.Time).String() {
+		if e.Kind == "" && e.Concerns == bill.MonthOf(e.Time) {
 			if r.shares[e.Version.UID] == nil {
 				r.shares[e.Version.UID] = map[forecast.Source]bill.Micros{}
 			}
@@ -119,11 +119,11 @@ func (r *entryReader) readMonths(ctx context.Context, settler *Settler) error {
 
 // withChanged returns an open month, preceded by the closed ones that its close settles again.
 // A nil Settler returns none.
-func (t *Settler) withChanged(ctx context.Context, month bill.Period) (months []settlement.Month, err error) {
+func (t *Settler) withChanged(ctx context.Context, month bill.Month) (months []settlement.Month, err error) {
 	if t == nil {
 		return nil, nil
 	}
-	if month.From.Equal(t.closes.FirstOpen()) {
+	if month.Start().Equal(t.closes.FirstOpen()) {
 		if months, _, err = t.Changed(ctx); err != nil {
 			return nil, err
 		}
@@ -132,7 +132,7 @@ func (t *Settler) withChanged(ctx context.Context, month bill.Period) (months []
 	return append(months, m), err
 }
 
-func (r *entryReader) attachContracts(ctx context.Context, months []settlement.Month, month bill.Period) ([]settlement.Month, error) {
+func (r *entryReader) attachContracts(ctx context.Context, months []settlement.Month, month bill.Month) ([]settlement.Month, error) {
 	uids := r.contracts.Neighbors(r.uids)
 	charged := uids
 	if !r.estimate.complete {
@@ -148,7 +148,7 @@ func (r *entryReader) attachContracts(ctx context.Context, months []settlement.M
 	}
 	r.estimate.charges = charges
 	months, _, err = r.contracts.Attach(ctx, months, MonthQuery{Period: month, Charges: charges, UIDs: uids})
-	if now := r.query.Now; err == nil && !now.IsZero() && month.From.After(now) {
+	if now := r.query.Now; err == nil && !now.IsZero() && month.Start().After(now) {
 		future := months[len(months)-1].Contract
 		future.Accounts = withoutMinimums(future.Accounts)
 	}
@@ -165,13 +165,13 @@ func withoutMinimums(accounts []contract.Account) []contract.Account {
 
 // monthsToEstimate returns the open months of the bill that may have anything to settle, and
 // the earlier ones that may draw on the same credits.
-func (r *entryReader) monthsToEstimate(ctx context.Context, all store.Closes) ([]bill.Period, error) {
+func (r *entryReader) monthsToEstimate(ctx context.Context, all store.Closes) ([]bill.Month, error) {
 	p := r.estimatedPeriod()
 	first := all.FirstOpen()
 	if !p.From.Before(p.To) || !first.Before(p.To) {
 		return nil, nil
 	}
-	p.To = bill.MonthOf(p.To.Add(-time.Second)).To
+	p.To = p.LastMonth().End()
 	span := p
 	hasCredits := func(a contract.Account) bool {
 		return len(a.Credits) > 0 && (a.DeletedAt.IsZero() || a.DeletedAt.After(first))
@@ -184,21 +184,21 @@ func (r *entryReader) monthsToEstimate(ctx context.Context, all store.Closes) ([
 		months = append(months, bill.MonthOf(first))
 	}
 	if p.IsMonth() {
-		months = append(months, p)
+		months = append(months, p.Month())
 	}
-	begun := slices.MinFunc([]time.Time{span.To, bill.MonthOf(r.query.Now).To}, time.Time.Compare)
+	begun := slices.MinFunc([]time.Time{span.To, bill.MonthOf(r.query.Now).End()}, time.Time.Compare)
 	for _, start := range r.contracts.MinimumMonths(begun) {
 		if !start.Before(span.From) {
 			months = append(months, bill.MonthOf(start))
 		}
 	}
-	slices.SortFunc(months, func(a, b bill.Period) int { return a.From.Compare(b.From) })
-	return slices.CompactFunc(months, func(a, b bill.Period) bool { return a.From.Equal(b.From) }), err
+	slices.Sort(months)
+	return slices.Compact(months), err
 }
 
 // bookedMonths returns the months from the first to the last charge in p, and those that bill
 // an adjustment. A month can be listed twice.
-func bookedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months []bill.Period, err error) {
+func bookedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months []bill.Month, err error) {
 	type row struct {
 		bill.Period
 
@@ -208,7 +208,7 @@ func bookedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months
 	for _, start := range span.Adjusted {
 		months = append(months, bill.MonthOf(start))
 	}
-	for month := bill.MonthOf(span.From); !span.From.IsZero() && !month.From.After(span.To); month = bill.MonthOf(month.To) {
+	for month := bill.MonthOf(span.From); !span.From.IsZero() && !month.Start().After(span.To); month = month.Next() {
 		months = append(months, month)
 	}
 	return months, err
@@ -232,7 +232,7 @@ func (r *entryReader) projecting(ctx context.Context, expect func(bill.Entry) er
 	if r.contracts == nil {
 		return expect
 	}
-	period := r.query.Period.String()
+	period := r.query.Period.Month()
 	return func(e bill.Entry) error {
 		kind := statement.Charge
 		if e.Estimated {
@@ -258,7 +258,7 @@ func (r *entryReader) forecastContracts(ctx context.Context, expect func(bill.En
 	}
 	months := make([]settlement.Month, len(r.estimate.months))
 	for i, m := range r.estimate.months {
-		period := m.Period.String()
+		period := m.Period.Month()
 		more := slices.DeleteFunc(slices.Clone(r.estimate.result.Lines), func(l settlement.Line) bool { return l.Kind != statement.Idle || l.Period != period })
 		if i == len(months)-1 {
 			more = append(more, r.projectedLines()...)

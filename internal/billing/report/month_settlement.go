@@ -32,7 +32,7 @@ type MonthSettlement struct {
 
 // SettleAccount returns the lines and pools of a BillingAccount. It returns the errors of
 // Account and RequireBilled.
-func SettleAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Period, now time.Time) (MonthSettlement, error) {
+func SettleAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Month, now time.Time) (MonthSettlement, error) {
 	if !s.Scope.All() {
 		return MonthSettlement{}, bill.Invalidf("an account has all of its namespaces: select no namespaces with it")
 	}
@@ -43,7 +43,7 @@ func SettleAccount(ctx context.Context, s *store.Snapshot, name string, month bi
 	if err != nil {
 		return MonthSettlement{}, err
 	}
-	r, err := newEntryReader(ctx, s, Query{Period: month, By: []bill.Key{bill.ByAccount}, Now: now}, nil)
+	r, err := newEntryReader(ctx, s, Query{Period: month.Period(), By: []bill.Key{bill.ByAccount}, Now: now}, nil)
 	if err == nil {
 		err = r.selectMembers(ctx, account.UID, month)
 	}
@@ -58,7 +58,7 @@ func SettleAccount(ctx context.Context, s *store.Snapshot, name string, month bi
 
 // SettleSubscription returns the lines and pools of a Subscription and of those that may share
 // monthly terms with it. They are empty if it has no monthly terms in the month.
-func SettleSubscription(ctx context.Context, s *store.Snapshot, uid string, month bill.Period) (MonthSettlement, error) {
+func SettleSubscription(ctx context.Context, s *store.Snapshot, uid string, month bill.Month) (MonthSettlement, error) {
 	contracts, err := NewContracts(ctx, s, nil)
 	if contracts == nil || err != nil || len(contracts.distinct) == 0 {
 		return MonthSettlement{}, err
@@ -67,7 +67,7 @@ func SettleSubscription(ctx context.Context, s *store.Snapshot, uid string, mont
 	if err != nil {
 		return MonthSettlement{}, err
 	}
-	r := &entryReader{snapshot: s, query: Query{Period: month}, uids: []string{uid}, contracts: contracts}
+	r := &entryReader{snapshot: s, query: Query{Period: month.Period()}, uids: []string{uid}, contracts: contracts}
 	if r.versions, err = s.Versions(ctx, nil); err != nil {
 		return MonthSettlement{}, err
 	}
@@ -88,13 +88,13 @@ func SettleSubscription(ctx context.Context, s *store.Snapshot, uid string, mont
 
 // settleMonth settles the query's month, and keeps what belongs to an account or, with "", to none.
 func (r *entryReader) settleMonth(ctx context.Context, accountUID string) (MonthSettlement, error) {
-	month := r.query.Period
-	s := MonthSettlement{Closed: month.From.Before(r.contracts.closes.FirstOpen()), Versions: r.versions}
+	month := r.query.Period.Month()
+	s := MonthSettlement{Closed: month.Start().Before(r.contracts.closes.FirstOpen()), Versions: r.versions}
 	months, err := r.monthsThrough(ctx, s.Closed)
 	if err != nil {
 		return s, err
 	}
-	credits, err := postgres.All[settlement.Line](ctx, r.snapshot.Tx, r.snapshot.Query("the credits", sqlFile("month_credits"), pgx.NamedArgs{"from": month.From, "uids": r.uids}))
+	credits, err := postgres.All[settlement.Line](ctx, r.snapshot.Tx, r.snapshot.Query("the credits", sqlFile("month_credits"), pgx.NamedArgs{"from": month.Start(), "uids": r.uids}))
 	if err != nil {
 		return s, err
 	}
@@ -105,7 +105,7 @@ func (r *entryReader) settleMonth(ctx context.Context, accountUID string) (Month
 	// The result has only the contract lines that are not booked yet, and Due has all.
 	own := result.Contracts[len(result.Contracts)-1]
 	members := r.contracts.months[month.String()]
-	s.Lines = slices.DeleteFunc(result.Lines, func(l settlement.Line) bool { return l.Kind.Contractual() || l.Period != month.String() })
+	s.Lines = slices.DeleteFunc(result.Lines, func(l settlement.Line) bool { return l.Kind.Contractual() || l.Period != month })
 	s.Lines = slices.DeleteFunc(append(s.Lines, own.Due...), func(l settlement.Line) bool {
 		if l.Kind == statement.Shortfall || l.Kind == statement.Prepaid {
 			return l.AccountUID != accountUID
@@ -141,9 +141,9 @@ func (r *entryReader) monthsThrough(ctx context.Context, closed bool) (months []
 		return nil, err
 	}
 	last := r.query.Period
-	for _, period := range append(slices.DeleteFunc(changed, func(p bill.Period) bool { return !p.From.Before(last.From) }), last) {
+	for _, period := range append(slices.DeleteFunc(changed, func(p bill.Month) bool { return p >= last.Month() }), last.Month()) {
 		var m settlement.Month
-		if i := slices.IndexFunc(shared, func(m settlement.Month) bool { return m.Period.From.Equal(period.From) }); i >= 0 {
+		if i := slices.IndexFunc(shared, func(m settlement.Month) bool { return m.Period.From.Equal(period.Start()) }); i >= 0 {
 			m = shared[i]
 		}
 		if m.Contract, err = r.contracts.Month(ctx, MonthQuery{Period: period, UIDs: r.contracts.Neighbors(r.uids)}); err != nil {

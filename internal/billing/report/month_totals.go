@@ -18,7 +18,7 @@ type MonthTotal struct {
 
 // MonthTotals returns the totals of a month, including zero ones, for the given
 // Subscriptions and for all that have an adjustment in it. It runs one statement.
-func MonthTotals(ctx context.Context, db postgres.DB, clusterID string, month bill.Period, uids []string) ([]MonthTotal, error) {
+func MonthTotals(ctx context.Context, db postgres.DB, clusterID string, month bill.Month, uids []string) ([]MonthTotal, error) {
 	return postgres.All[MonthTotal](ctx, db, postgres.NewQuery("add up the totals of "+month.String(), sqlFile("month_totals"),
-		pgx.StrictNamedArgs{"cluster_id": clusterID, "from": month.From, "to": month.To, "uids": uids}))
+		pgx.StrictNamedArgs{"cluster_id": clusterID, "from": month.Start(), "to": month.End(), "uids": uids}))
 }

@@ -36,7 +36,7 @@ type recordedBudget struct {
 }
 
 // project visits the expected entries of the hours that are not final.
-func (c chargeable) project(month bill.Period, byDay bool, visit func(bill.Entry) error) error {
+func (c chargeable) project(month bill.Month, byDay bool, visit func(bill.Entry) error) error {
 	entries, err := c.Project(month, byDay)
 	if err = cmp.Or(c.err, err); err != nil {
 		return fmt.Errorf("cannot forecast Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
@@ -48,7 +48,7 @@ func (c chargeable) project(month bill.Period, byDay bool, visit func(bill.Entry
 }
 
 // accrue visits the part of the month's fee that has accrued and is not charged yet.
-func (c chargeable) accrue(month bill.Period, visit func(bill.Entry) error) error {
+func (c chargeable) accrue(month bill.Month, visit func(bill.Entry) error) error {
 	accrued, err := c.Accrued(month)
 	if err != nil {
 		return fmt.Errorf("cannot compute the fee of Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
@@ -116,7 +116,7 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		uid := all[i].Version.UID
 		samples[uid] = &sample{hours: p, days: wholeDays(p), usage: all[i].Usage}
 		for _, days := range wholeDays(p).Split(false) {
-			month := bill.MonthOf(days.From).From
+			month := days.Month().Start()
 			q := cmp.Or(sampled[month], &sumQuery{days: days, usageOnly: true})
 			sampled[month] = q
 			q.uids = append(q.uids, uid)

@@ -54,13 +54,13 @@ func unsummed(ctx context.Context, s *store.Snapshot, q Query, gap bill.Period) 
 	}
 	starts := make([]time.Time, len(months))
 	for i, month := range months {
-		starts[i] = month.From
+		starts[i] = month.Start()
 	}
 	end := wholeDays(gap).To
-	last := bill.MonthOf(end).From
+	last := bill.MonthOf(end).Start()
 	summed := s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{"months": starts, "uids": uids, "last_month": last, "hours": int(end.Sub(last).Hours())})
 	err = postgres.Each(ctx, s.Tx, summed, func(month *time.Time) error {
-		if days := wholeDays(gap.Within(bill.MonthOf(*month))); days.From.Before(days.To) {
+		if days := wholeDays(gap.Within(bill.MonthOf(*month).Period())); days.From.Before(days.To) {
 			rest = append(rest, bill.Period{From: gap.From, To: days.From})
 			gap.From = days.To
 		}
@@ -74,9 +74,9 @@ func unsummed(ctx context.Context, s *store.Snapshot, q Query, gap bill.Period) 
 
 // withoutEstimates removes the months that are open and may have idle shares or contract lines,
 // which need the rows.
-func withoutEstimates(ctx context.Context, s *store.Snapshot, q Query, uids []string, months []bill.Period) ([]bill.Period, error) {
+func withoutEstimates(ctx context.Context, s *store.Snapshot, q Query, uids []string, months []bill.Month) ([]bill.Month, error) {
 	all, err := s.Closes(ctx)
-	isOpen := func(month bill.Period) bool { return !month.From.Before(all.FirstOpen()) }
+	isOpen := func(month bill.Month) bool { return !all.Closed(month) }
 	if err != nil || q.FinalOnly || q.ChargesOnly || !slices.ContainsFunc(months, isOpen) {
 		return months, err
 	}

@@ -66,14 +66,14 @@ func SharesIdle(ctx context.Context, s *store.Snapshot) (bool, error) {
 		"SELECT EXISTS ("+sqlFile("sharing_offerings")+")", pgx.NamedArgs{"proposed": nil}))
 }
 
-func (t *Settler) idleMonth(month bill.Period) postgres.IdleMonth {
+func (t *Settler) idleMonth(month bill.Month) postgres.IdleMonth {
 	return postgres.IdleMonth{DB: t.snapshot.Tx, ClusterID: t.snapshot.ClusterID, Month: month}
 }
 
 // Charged returns a month as it was charged, without its re-ratings and booked shares.
-func (t *Settler) Charged(ctx context.Context, month bill.Period) (settlement.Month, error) {
+func (t *Settler) Charged(ctx context.Context, month bill.Month) (settlement.Month, error) {
 	hours, err := t.idleMonth(month).Hours(ctx)
-	return t.newMonth(ctx, settlement.Record{Period: month, Hours: hours}), err
+	return t.newMonth(ctx, settlement.Record{Period: month.Period(), Hours: hours}), err
 }
 
 func (t *Settler) newMonth(ctx context.Context, record settlement.Record) settlement.Month {
@@ -81,7 +81,7 @@ func (t *Settler) newMonth(ctx context.Context, record settlement.Record) settle
 		Record: record, Selected: setOf(t.uids), Changes: map[string][]settlement.Change{},
 		Charges: func(visit func(*settlement.Charge) error) error {
 			var c settlement.Charge
-			return t.idleMonth(record.Period).Charges(ctx, slices.Collect(maps.Keys(t.sharing)), t.uids, func(stored *postgres.IdleCharge) error {
+			return t.idleMonth(record.Period.Month()).Charges(ctx, slices.Collect(maps.Keys(t.sharing)), t.uids, func(stored *postgres.IdleCharge) error {
 				c = t.charge(stored)
 				return visit(&c)
 			})
@@ -118,7 +118,7 @@ func (t *Settler) Changes(quantities []postgres.ReratedQuantity) []settlement.Ch
 
 // Current returns a month as it stands. It returns a *bill.RefusalError if the month is
 // closed and retention has dropped any of its charges.
-func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Month, error) {
+func (t *Settler) Current(ctx context.Context, month bill.Month) (settlement.Month, error) {
 	format := t.closes.Covering(month).FormatVersion
 	if format != 0 {
 		if err := t.snapshot.RequireBilled(ctx, month); err != nil {
@@ -141,11 +141,11 @@ func (t *Settler) Current(ctx context.Context, month bill.Period) (settlement.Mo
 
 // Recorded returns a month as the close of another, or of itself, settled it. Its error is
 // that of Current.
-func (t *Settler) Recorded(ctx context.Context, record settlement.Record, closed bill.Period) (settlement.Month, error) {
+func (t *Settler) Recorded(ctx context.Context, record settlement.Record, closed bill.Month) (settlement.Month, error) {
 	m := t.newMonth(ctx, record)
-	err := t.snapshot.RequireBilled(ctx, record.Period)
+	err := t.snapshot.RequireBilled(ctx, record.Period.Month())
 	if err == nil {
-		err = t.addHistory(ctx, &m, func(id string) bool { return slices.Contains(record.Reratings, id) }, &closed.To)
+		err = t.addHistory(ctx, &m, func(id string) bool { return slices.Contains(record.Reratings, id) }, new(closed.End()))
 	}
 	if err == nil {
 		m.Through, err = t.snapshot.Cutoffs(ctx, closed)
@@ -156,7 +156,7 @@ func (t *Settler) Recorded(ctx context.Context, record settlement.Record, closed
 // addHistory adds the re-ratings in effect, and the shares billed before a time if given.
 func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect func(id string) bool, before *time.Time) error {
 	s := t.snapshot
-	all, err := s.AllReratings(ctx, m.Period)
+	all, err := s.AllReratings(ctx, m.Period.Month())
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (t *Settler) addHistory(ctx context.Context, m *settlement.Month, inEffect 
 // Changed returns the closed months that the next close settles again, oldest first: those
 // with late charges, late idle cost or a re-rating since the last close. It cannot settle
 // those in dropped, whose charges retention has deleted.
-func (t *Settler) Changed(ctx context.Context) (months []settlement.Month, dropped []bill.Period, err error) {
+func (t *Settler) Changed(ctx context.Context) (months []settlement.Month, dropped []bill.Month, err error) {
 	changed, dropped, err := changedMonths(ctx, t.snapshot, t.closes, false)
 	for _, month := range changed {
 		m, err := t.Current(ctx, month)

@@ -14,7 +14,7 @@ import (
 // Spending returns the current month's bill by account, with the budgets of accounts and
 // Subscriptions. The amounts of deleted BillingAccounts, and of namespaces whose Subscriptions
 // are all released, are in Rest. Names are unique. The Snapshot must have no scope.
-func Spending(ctx context.Context, s *store.Snapshot, month bill.Period) (spending.Month, error) {
+func Spending(ctx context.Context, s *store.Snapshot, month bill.Month) (spending.Month, error) {
 	namespaces, budgeted, err := liveSubscriptions(ctx, s)
 	if err != nil {
 		return spending.Month{}, err
@@ -92,7 +92,7 @@ func liveAccounts(ctx context.Context, s *store.Snapshot) (map[string]*AccountSu
 
 // checkSubscriptions finds the account of each Subscription, and then checks the budgets. In this
 // order, contracts can be freed before the check reads the Subscriptions again.
-func checkSubscriptions(ctx context.Context, s *store.Snapshot, contracts *Contracts, month bill.Period, budgeted []liveSubscription) ([]spending.Subscription, error) {
+func checkSubscriptions(ctx context.Context, s *store.Snapshot, contracts *Contracts, month bill.Month, budgeted []liveSubscription) ([]spending.Subscription, error) {
 	if len(budgeted) == 0 {
 		return nil, nil
 	}

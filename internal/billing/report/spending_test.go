@@ -65,7 +65,7 @@ func TestSpendingMemory(t *testing.T) {
 	read := func() {
 		var total bill.Micros
 		err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
-			month, err := report.Spending(t.Context(), s, january)
+			month, err := report.Spending(t.Context(), s, january.Month())
 			for _, a := range month.Accounts {
 				total += a.Cost["EUR"]
 			}
@@ -104,7 +104,7 @@ func TestSpendingSettlesEachKindOfTerm(t *testing.T) {
 		db.Subscription(billingtest.Subscription{Namespace: "other", Name: name})
 	}
 	err := db.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
-		month, err := report.Spending(t.Context(), s, billingtest.Period("2027-01"))
+		month, err := report.Spending(t.Context(), s, bill.MonthNamed("2027-01"))
 		if len(month.Accounts) != len(cases) {
 			t.Errorf("got %v, want %d accounts", month.Accounts, len(cases))
 		}

@@ -69,7 +69,7 @@ type sumQuery struct {
 
 // eachSum visits sums with their days and without an Amount.
 func eachSum(ctx context.Context, s *store.Snapshot, q sumQuery, visit func(*storedSum) error) error {
-	month := bill.MonthOf(q.days.From).From
+	month := q.days.Month().Start()
 	firstDay := int(q.days.From.Sub(month) / dayLength)
 	return postgres.Each(ctx, s.Tx, s.Query("the sums of the charges", sqlFile("stored_sums"), pgx.NamedArgs{
 		"month": month, "first_day": firstDay + 1, "last_day": int(q.days.To.Sub(month) / dayLength),
@@ -89,17 +89,17 @@ func (r *entryReader) eachTotal(ctx context.Context, month time.Time, visit func
 }
 
 // summedMonths returns the months in which p may have charges, including dropped ones.
-func summedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months []bill.Period, err error) {
-	if month := bill.MonthOf(p.From); !p.To.After(month.To) {
-		return []bill.Period{month}, nil
+func summedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months []bill.Month, err error) {
+	if month := p.Month(); !p.To.After(month.End()) {
+		return []bill.Month{month}, nil
 	}
 	for p.From.Before(p.To) {
 		month, err := postgres.NextSummedMonth(ctx, s.Tx, s.ClusterID, p)
-		if err != nil || month.From.IsZero() {
+		if err != nil || month.IsZero() {
 			return months, err
 		}
 		months = append(months, month)
-		p.From = month.To
+		p.From = month.End()
 	}
 	return months, nil
 }
@@ -115,7 +115,7 @@ func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partR
 		return err
 	}
 	for _, month := range months {
-		part := p.Within(month)
+		part := p.Within(month.Period())
 		days := wholeDays(part)
 		if r.origins != nil { // They follow from the rows.
 			days.From = part.To
@@ -208,7 +208,7 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 
 	positions := map[sumKey]int{}
 	daily := byDay || !days.IsMonth()
-	representative, err := r.representatives(ctx, bill.MonthOf(days.From))
+	representative, err := r.representatives(ctx, days.Month())
 	if err != nil {
 		return nil, nil, err
 	}

@@ -65,7 +65,7 @@ func TestAnyPeriodEqualsItsCharges(t *testing.T) {
 		from := first.Add(time.Duration(random.IntN(hours)-48) * time.Hour)
 		p := bill.Period{From: from, To: from.Add(time.Duration(1+random.IntN([]int{50, hours}[random.IntN(2)])) * time.Hour)}
 		q := report.Query{
-			Period:    []bill.Period{p, p, bill.MonthOf(from), {From: p.From.Truncate(24 * time.Hour), To: p.To}}[random.IntN(4)],
+			Period:    []bill.Period{p, p, bill.MonthOf(from).Period(), {From: p.From.Truncate(24 * time.Hour), To: p.To}}[random.IntN(4)],
 			By:        [][]bill.Key{nil, {bill.ByDay}, {bill.ByMeter}, {bill.ByMeter, bill.ByDay}}[random.IntN(4)],
 			FinalOnly: random.IntN(4) == 0,
 		}
@@ -143,7 +143,7 @@ func TestSumsDoNotReplaceChargesThatTheCloseLacked(t *testing.T) {
 	db.Exec("DROP TABLE subscription_charges_2027_01")
 	wantTotal(t, db, january, "800")
 
-	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: january, Now: billingtest.At("2027-03"), Allow: statements.Waivable}); err != nil {
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: january.Month(), Now: billingtest.At("2027-03"), Allow: statements.Waivable}); err != nil {
 		t.Fatal(err)
 	}
 	wantTotal(t, db, january, "DataDropped")
@@ -184,7 +184,7 @@ func TestCloseBillsRowsThatBypassedTheSums(t *testing.T) {
 	db.Exec("ALTER TABLE subscription_charges DISABLE TRIGGER inserted_charges_are_summed")
 	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-09"), Micros: 2_000_000})
 
-	result, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: billingtest.At("2027-03"), Allow: statements.Waivable})
+	result, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Now: billingtest.At("2027-03"), Allow: statements.Waivable})
 	if err != nil || len(result.Statements) != 1 || result.Statements[0].Exact != 3_000_000 {
 		t.Errorf("Close() = %+v, %v; want one statement of 3000000 micros", result.Statements, err)
 	}

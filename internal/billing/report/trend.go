@@ -24,9 +24,9 @@ const (
 
 // A Month describes one month of a bill by month.
 type Month struct {
-	Month    string   `json:"month"`
-	Closed   bool     `json:"closed"`
-	Coverage Coverage `json:"coverage"`
+	Month    bill.Month `json:"month"`
+	Closed   bool       `json:"closed"`
+	Coverage Coverage   `json:"coverage"`
 }
 
 // Months are consecutive, oldest first.
@@ -54,7 +54,7 @@ func ReadMonths(ctx context.Context, s *store.Snapshot, q Query) (Months, error)
 	if !slices.Contains(q.By, bill.ByMonth) {
 		return nil, nil
 	}
-	if q.Period.To.After(bill.MonthOf(q.Period.From).From.AddDate(0, MaxMonths, 0)) {
+	if q.Period.To.After(q.Period.Month().Start().AddDate(0, MaxMonths, 0)) {
 		return nil, bill.Invalidf("a bill by month covers at most %d months: choose a shorter period", MaxMonths)
 	}
 	all, err := s.Closes(ctx)
@@ -64,7 +64,7 @@ func ReadMonths(ctx context.Context, s *store.Snapshot, q Query) (Months, error)
 	anyDropped, err := isDropped(ctx, s, q, q.Period)
 	var months Months
 	for _, p := range q.Period.Split(false) {
-		m := Month{Month: bill.MonthOf(p.From).String(), Closed: p.From.Before(all.FirstOpen()), Coverage: NoCharges}
+		m := Month{Month: p.Month(), Closed: all.Closed(p.Month()), Coverage: NoCharges}
 		dropped := false
 		if err == nil && anyDropped {
 			dropped, err = isDropped(ctx, s, q, p)
@@ -102,9 +102,7 @@ func (m Months) of(e bill.Entry) *Month {
 	if len(m) == 0 {
 		return nil
 	}
-	first := bill.MonthNamed(m[0].Month).From
-	year, month, _ := e.Time.UTC().Date()
-	if i := (year-first.Year())*12 + int(month-first.Month()); i >= 0 && i < len(m) {
+	if i := int(bill.MonthOf(e.Time) - m[0].Month); i >= 0 && i < len(m) {
 		return &m[i]
 	}
 	return nil
@@ -128,7 +126,7 @@ func (m Months) SkipDropped(visit func(bill.Entry, bill.Micros) error) func(bill
 func (m Months) Dropped() (names []string) {
 	for _, month := range m {
 		if month.Coverage == Dropped {
-			names = append(names, month.Month)
+			names = append(names, month.Month.String())
 		}
 	}
 	return names
@@ -137,7 +135,7 @@ func (m Months) Dropped() (names []string) {
 // retained returns p without the dropped months at its start.
 func (m Months) retained(p bill.Period) bill.Period {
 	for i := 0; i < len(m) && m[i].Coverage == Dropped; i++ {
-		if p.From = bill.MonthOf(p.From).To; p.From.After(p.To) {
+		if p.From = p.Month().End(); p.From.After(p.To) {
 			p.From = p.To
 		}
 	}

@@ -22,7 +22,7 @@ type AdjustRequest struct {
 	Booking
 
 	Subscription string // A uid or NAMESPACE/NAME.
-	Month        bill.Period
+	Month        bill.Month
 	Kind         statement.Kind
 	Amount       bill.Micros // From statement.ParseAmount.
 	Currency     string      // Empty selects the only one that the Subscription was billed in.
@@ -85,7 +85,7 @@ func Adjust(ctx context.Context, db *store.Store, q AdjustRequest) (BookingResul
 func (q AdjustRequest) repeats(ctx context.Context, snap *store.Snapshot, stored []statement.Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
-	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month.String() &&
+	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month &&
 		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter, err
 }
 
@@ -114,7 +114,7 @@ func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]sta
 		d.Message += " To book it anyway, add --allow " + d.Reason + "."
 		blockers = append(blockers, d)
 	}
-	a := statement.Adjustment{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month.String(), Currency: currency, Amount: q.Amount}
+	a := statement.Adjustment{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month, Currency: currency, Amount: q.Amount}
 	return []statement.Adjustment{a}, bill.Refuse(blockers...)
 }
 
@@ -141,7 +141,7 @@ func (q AdjustRequest) currency(ctx context.Context, snap *store.Snapshot, match
 // doubts returns the signs of a mistyped month or amount.
 func (q AdjustRequest) doubts(ctx context.Context, snap *store.Snapshot, match store.Match, currency string) (found []bill.Blocker, _ error) {
 	const sql = "SELECT min(activated_at) FROM subscriptions WHERE cluster_id = @cluster_id AND uid = @uid HAVING min(activated_at) >= @to"
-	args := pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace, "currency": currency, "to": q.Month.To}
+	args := pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace, "currency": currency, "to": q.Month.End()}
 	later, err := query[time.Time](ctx, snap, "the activation", sql, args)
 	if err != nil {
 		return nil, err

@@ -50,7 +50,7 @@ func TestAdjustAndReverse(t *testing.T) {
 		func(q *statements.AdjustRequest) { q.Amount = -2000000 },
 		func(q *statements.AdjustRequest) { q.Reason = "Other" },
 		func(q *statements.AdjustRequest) { q.Kind = statement.Correction },
-		func(q *statements.AdjustRequest) { q.Month = period("2027-02") },
+		func(q *statements.AdjustRequest) { q.Month = bill.MonthNamed("2027-02") },
 		func(q *statements.AdjustRequest) { q.Currency = "USD" },
 		func(q *statements.AdjustRequest) { q.Meter = "cpuHour" },
 		func(q *statements.AdjustRequest) { q.Subscription = "a/db" },
@@ -150,7 +150,7 @@ func TestReversedTypoGetsNoStatement(t *testing.T) {
 	f.want(lines(f.close(closeRequest("2027-01"))), "1 a/web 2027-01 subscription 5 EUR")
 	f.want(f.differences())
 	f.must(f.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
-		rows, err := export.Write(t.Context(), s, export.Request{Month: period("2025-01"), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, io.Discard)
+		rows, err := export.Write(t.Context(), s, export.Request{Month: bill.MonthNamed("2025-01"), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, io.Discard)
 		f.want([]string{strconv.Itoa(rows)}, "0")
 		return err
 	}))

@@ -33,14 +33,14 @@ var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonCharged
 // check collects all blockers, the reasons why the month cannot be closed, and all
 // warnings but those of checkUnbilled.
 func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
-	if earliest := d.Month.To.Add(d.Grace); d.Now.Before(earliest) {
+	if earliest := d.Month.End().Add(d.Grace); d.Now.Before(earliest) {
 		d.blockf(ReasonMonthNotOver, d.Month.String(), "The month can be closed from %s: its end plus --grace %s.", earliest.Format(time.RFC3339), d.Grace)
 	}
 	for _, start := range earlierOpen {
 		month := bill.MonthOf(start).String()
 		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges, adjustments or a minimum. Close it first, with --period %s, or reverse the adjustments if they precede the activation.", month)
 	}
-	err := snap.RequireRetained(ctx, d.Month)
+	err := snap.RequireRetained(ctx, d.Month.Period())
 	if dropped, ok := errors.AsType[*bill.RefusalError](err); ok {
 		for _, b := range dropped.Blockers {
 			d.blockf(b.Reason, b.Subject, "Retention has dropped the charges of this period, so no statement can include them.")

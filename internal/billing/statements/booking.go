@@ -55,8 +55,8 @@ func (b Booking) Validate() error {
 	return errors.Join(statement.CheckID("--id", b.ID), statement.CheckText("--reason", b.Reason, "Outage on 12 January"))
 }
 
-func (b Booking) checkMonth(month bill.Period) error {
-	if !month.IsMonth() || month.From.After(b.Now) {
+func (b Booking) checkMonth(month bill.Month) error {
+	if month.IsZero() || month.Start().After(b.Now) {
 		return bill.Invalidf("invalid --period %s: use the current month or an earlier one, such as %s", month, bill.MonthOf(b.Now))
 	}
 	return nil
@@ -140,8 +140,8 @@ func (b Booking) complete(ctx context.Context, snap *store.Snapshot, rows []stat
 	if err != nil {
 		return err
 	}
-	month := history.BillingMonth(bill.MonthNamed(rows[0].Period))
-	if err := snap.RequireRetained(ctx, month); err != nil {
+	month := history.BillingMonth(rows[0].Period)
+	if err := snap.RequireRetained(ctx, month.Period()); err != nil {
 		return err
 	}
 	versions, err := snap.Cluster().Versions(ctx, nil)
@@ -156,7 +156,7 @@ func (b Booking) complete(ctx context.Context, snap *store.Snapshot, rows []stat
 		a := &rows[i]
 		a.ID = b.ID
 		a.Reason = b.Reason
-		a.BillingPeriod = month.String()
+		a.BillingPeriod = month
 		a.VersionID = newest[a.UID]
 		source := a.Source()
 		a.Meter = statement.Optional(source.Meter())

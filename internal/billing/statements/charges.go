@@ -14,16 +14,16 @@ func isFinal(c chargeSum) bool       { return c.Final }
 func isProvisional(c chargeSum) bool { return !c.Final }
 
 // sumLate returns the charges of earlier months that are on no invoice yet.
-func sumLate(ctx context.Context, r store.ChargeReader, month bill.Period) ([]chargeSum, error) {
-	late, err := r.Snapshot.LateHours(ctx, month.From)
+func sumLate(ctx context.Context, r store.ChargeReader, month bill.Month) ([]chargeSum, error) {
+	late, err := r.Snapshot.LateHours(ctx, month.Start())
 	if err != nil {
 		return nil, err
 	}
 	return r.Hours(ctx, late)
 }
 
-func lateSpans(ctx context.Context, snap *store.Snapshot, month bill.Period) (spans, error) {
-	late, err := snap.LateHours(ctx, month.From)
+func lateSpans(ctx context.Context, snap *store.Snapshot, month bill.Month) (spans, error) {
+	late, err := snap.LateHours(ctx, month.Start())
 	all := make(spans, len(late))
 	for _, c := range late {
 		all[c.UID] = span{first: c.FirstHour, last: c.LastHour}
@@ -54,7 +54,7 @@ func billable(ctx context.Context, r store.ChargeReader, sums []chargeSum) ([]ch
 // LateHours returns the hours of earlier months whose unbilled charges, final or not, go
 // on this month's invoices. There are none if the month is already invoiced, or if an
 // earlier month must be invoiced first.
-func LateHours(ctx context.Context, snap *store.Snapshot, month bill.Period) (Hours, error) {
+func LateHours(ctx context.Context, snap *store.Snapshot, month bill.Month) (Hours, error) {
 	history, err := snap.Closes(ctx)
 	if err != nil || history.Closed(month) {
 		return Hours{}, err

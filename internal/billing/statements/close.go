@@ -18,7 +18,7 @@ const DefaultGrace = 24 * time.Hour
 
 // A CloseRequest holds the arguments of the close command.
 type CloseRequest struct {
-	Month          bill.Period
+	Month          bill.Month
 	Now            time.Time
 	Grace          time.Duration
 	Issuer         string   // Empty selects [store.Closes.Issuer].
@@ -37,8 +37,8 @@ type CloseRequest struct {
 // Validate returns a *bill.InputError for each invalid field.
 func (q CloseRequest) Validate() error {
 	var errs []error
-	if !q.Month.IsMonth() {
-		errs = append(errs, bill.Invalidf("invalid --period %s: use a month, such as 2027-01", q.Month))
+	if q.Month.IsZero() {
+		errs = append(errs, bill.Invalidf("--period is missing: use a month, such as 2027-01"))
 	}
 	if q.Grace < 0 {
 		errs = append(errs, bill.Invalidf("invalid --grace %s: use a duration that is not negative, such as 24h or 0", q.Grace))
@@ -57,7 +57,7 @@ func (q CloseRequest) Validate() error {
 
 // A CloseResult is the outcome of Close.
 type CloseResult struct {
-	Period     string                `json:"period"`
+	Period     bill.Month            `json:"period"`
 	Created    bool                  `json:"created"`
 	Statements []statement.Statement `json:"statements"`
 	Idle       *IdleReport           `json:"idle,omitempty"` // Nil if no Subscription shares idle cost.
@@ -75,7 +75,7 @@ func Close(ctx context.Context, db *store.Store, q CloseRequest) (CloseResult, e
 	if err := q.Validate(); err != nil {
 		return CloseResult{}, err
 	}
-	result := CloseResult{Period: q.Month.String()}
+	result := CloseResult{Period: q.Month}
 	err := write(ctx, db, store.Scope{}, q.DryRun, func(snap *store.Snapshot) error {
 		history, err := snap.Closes(ctx)
 		if err != nil {

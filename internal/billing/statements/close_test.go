@@ -10,6 +10,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // TestCloseReleasedData issues January's statements (invoices) from a database that the
@@ -40,7 +41,7 @@ func TestCloseReleasedData(t *testing.T) {
 		"1 labs-support subscription 2258270 2.26")
 	f.want(reasons(first.Warnings), releasedLeaks...)
 
-	again := f.close(statements.CloseRequest{Month: period("2027-01"), Issuer: "Other"})
+	again := f.close(statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Issuer: "Other"})
 	if diff := cmp.Diff(first.Statements, again.Statements); diff != "" || !first.Created || again.Created {
 		t.Errorf("created: %t, then %t; -first, +repeated:\n%s", first.Created, again.Created, diff)
 	}
@@ -68,7 +69,7 @@ func TestLateChargesGoOnTheNextStatement(t *testing.T) {
 	f.Exec("UPDATE subscription_charges SET finalized = true WHERE NOT finalized")
 	f.subscribe("b", "recorded-late", charges{Hour: at("2026-12-31T23"), Micros: 16})
 	f.must(f.Store.Read(t.Context(), store.Scope{Namespaces: []string{"a"}}, func(snap *store.Snapshot) error {
-		late, err := statements.LateHours(t.Context(), snap, period("2027-02"))
+		late, err := statements.LateHours(t.Context(), snap, bill.MonthNamed("2027-02"))
 		if diff := cmp.Diff([]time.Time{at("2027-01-31T22"), at("2027-01-31T23")}, slices.Concat(late.First, late.Last)); diff != "" {
 			t.Errorf("late hours: -want, +got:\n%s", diff)
 		}

@@ -36,7 +36,7 @@ const (
 // which the user must fix or waive.
 func (d *draft) checkCompleteness(ctx context.Context, snap *store.Snapshot, unbilled []chargeSum) error {
 	findings, err := audit.Completeness(ctx, snap.Tx, audit.CompletenessQuery{
-		ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: d.Month.From, To: d.Month.To},
+		ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: d.Month.Start(), To: d.Month.End()},
 		Now: d.Now, RequireFinal: true, KnownFees: gaplessFees(unbilled, d.Month),
 	})
 	if err != nil {
@@ -82,9 +82,9 @@ func describe(f audit.Finding) string {
 
 // gaplessFees returns the hours of each Subscription's final fee rows in a month,
 // unless they have a gap. This saves the audit a second pass over the charges.
-func gaplessFees(sums []chargeSum, month bill.Period) map[string]postgres.Hours {
+func gaplessFees(sums []chargeSum, month bill.Month) map[string]postgres.Hours {
 	isFee := func(c chargeSum) bool {
-		return c.Final && c.Meter == meter.Subscription && !c.First.Before(month.From)
+		return c.Final && c.Meter == meter.Subscription && !c.First.Before(month.Start())
 	}
 	known := map[string]postgres.Hours{}
 	rows := map[string]int{}
@@ -110,7 +110,7 @@ func (d *draft) checkProvisional(unbilled []chargeSum) map[string]bool {
 	reported := map[string]bool{}
 	var findings []audit.Finding
 	for _, c := range unbilled {
-		if s, ok := provisional[c.UID]; ok && !reported[c.UID] && !c.Last.Before(d.Month.From) {
+		if s, ok := provisional[c.UID]; ok && !reported[c.UID] && !c.Last.Before(d.Month.Start()) {
 			reported[c.UID] = true
 			v := d.versions[c.VersionID]
 			findings = append(findings, audit.Finding{UID: c.UID, Name: v.Namespace + "/" + v.Name, Hours: s.hours()})
@@ -136,7 +136,7 @@ type ledgerState struct {
 // collection state of each hour.
 func (d *draft) checkUsage(ctx context.Context, snap *store.Snapshot, findings map[time.Time]audit.Kind) error {
 	ledger, err := query[ledgerState](ctx, snap, "the collected hours", sqlFile("ledger_states"),
-		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "aggregation": snap.Aggregation})
+		pgx.NamedArgs{"from": d.Month.Start(), "to": d.Month.End(), "aggregation": snap.Aggregation})
 	if err != nil {
 		return err
 	}
@@ -150,8 +150,8 @@ func (d *draft) checkUsage(ctx context.Context, snap *store.Snapshot, findings m
 	}
 	// An hour that has not ended is not missing. MonthNotOver blocks its month.
 	maps.DeleteFunc(findings, func(h time.Time, _ audit.Kind) bool { return h.Add(hour.Length).After(d.Now) })
-	for first, end := d.Month.From, d.Month.From; first.Before(d.Month.To); first = end {
-		for end.Before(d.Month.To) && findings[end] == findings[first] && blocks[end] == blocks[first] {
+	for first, end := d.Month.Start(), d.Month.Start(); first.Before(d.Month.End()); first = end {
+		for end.Before(d.Month.End()) && findings[end] == findings[first] && blocks[end] == blocks[first] {
 			end = end.Add(hour.Length)
 		}
 		switch f := (audit.Finding{Kind: findings[first], Hours: postgres.Hours{First: first, End: end}}); {
@@ -166,7 +166,7 @@ func (d *draft) checkUsage(ctx context.Context, snap *store.Snapshot, findings m
 }
 
 func (d *draft) checkMismeasured(ctx context.Context, snap *store.Snapshot) error {
-	counts, err := postgres.ChargedMismeasurements(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: d.Month.From, End: d.Month.To})
+	counts, err := postgres.ChargedMismeasurements(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: d.Month.Start(), End: d.Month.End()})
 	for kind, m := range collection.Mismeasurements {
 		if counts[kind] > 0 {
 			d.warnings = append(d.warnings, bill.Blocker{

@@ -52,7 +52,7 @@ func (h *meterHour) problem() audit.Kind {
 // checkCustomMeters is checkUsage for the ledger of each custom meter.
 func (d *draft) checkCustomMeters(ctx context.Context, snap *store.Snapshot) error {
 	hours, err := query[meterHour](ctx, snap, "the collected hours of custom meters", sqlFile("custom_ledger_states"),
-		pgx.NamedArgs{"from": d.Month.From, "to": d.Month.To, "now": d.Now})
+		pgx.NamedArgs{"from": d.Month.Start(), "to": d.Month.End(), "now": d.Now})
 	for len(hours) > 0 {
 		first := hours[0]
 		f := audit.Finding{Kind: first.problem(), Hours: postgres.Hours{First: first.Hour.UTC(), End: first.Hour.UTC()}}

@@ -43,7 +43,7 @@ func (d *draft) attachContracts(ctx context.Context, snap *store.Snapshot, month
 	if err != nil {
 		return nil, err
 	}
-	moved, err := query[string](ctx, snap, "the minimums", sqlFile("dropped_minimums"), pgx.NamedArgs{"to": d.Month.To, "month": d.Month.String()})
+	moved, err := query[string](ctx, snap, "the minimums", sqlFile("dropped_minimums"), pgx.NamedArgs{"to": d.Month.End(), "month": d.Month.String()})
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func (d *draft) attachContracts(ctx context.Context, snap *store.Snapshot, month
 			Message: "The account had a minimum in this month, but its minimum now starts later, so none applies. To bill it, restore it until the month is closed.",
 		})
 	}
-	own := slices.DeleteFunc(append([]chargeSum{}, charges...), func(c chargeSum) bool { return c.First.Before(d.Month.From) })
+	own := slices.DeleteFunc(append([]chargeSum{}, charges...), func(c chargeSum) bool { return c.First.Before(d.Month.Start()) })
 	months, dropped, err := d.contracts.Attach(ctx, months, report.MonthQuery{Period: d.Month, Charges: own, Through: through, AssumedCurrency: d.AssumeCurrency})
 	for _, month := range dropped {
 		d.warnings = append(d.warnings, bill.Blocker{
@@ -72,7 +72,7 @@ func (d *draft) noteContracts(settled settlement.Result) {
 		d.contracted.records = append(d.contracted.records, c.Record)
 	}
 	id := statement.ContractID(d.Month)
-	month := d.Month.String()
+	month := d.Month
 	for i := range settled.Lines {
 		if l := &settled.Lines[i]; l.Unbooked() && l.Kind.Contractual() {
 			l.AdjustmentID = id
@@ -122,20 +122,20 @@ func (c closeCheck) checkContracts(ctx context.Context, snap *store.Snapshot, d 
 	if d.contracts == nil {
 		return nil
 	}
-	months, err := query[string](ctx, snap, "the contracts", sqlFile("contract_months"), pgx.NamedArgs{"period": c.Period})
+	months, err := query[bill.Month](ctx, snap, "the contracts", sqlFile("contract_months"), pgx.NamedArgs{"period": c.Period.Start()})
 	if err != nil {
 		return err
 	}
 	for _, a := range adjustments {
-		if a.ID == statement.ContractID(c.month) && !slices.Contains(months, a.Period) {
+		if a.ID == statement.ContractID(c.Period) && !slices.Contains(months, a.Period) {
 			months = append(months, a.Period)
 		}
 	}
-	through, err := snap.Cutoffs(ctx, c.month)
+	through, err := snap.Cutoffs(ctx, c.Period)
 	for i := 0; err == nil && i < len(months); i++ {
-		month := bill.MonthNamed(months[i])
+		month := months[i]
 		if err = snap.RequireBilled(ctx, month); err == nil {
-			err = c.checkContract(ctx, d, report.MonthQuery{Period: month, Through: through, AssumedCurrency: c.AssumedCurrency, Verified: &c.month})
+			err = c.checkContract(ctx, d, report.MonthQuery{Period: month, Through: through, AssumedCurrency: c.AssumedCurrency, Verified: &c.Period})
 		} else if _, dropped := errors.AsType[*bill.RefusalError](err); dropped {
 			err = nil
 		}

@@ -40,7 +40,7 @@ func (f fixture) closeAndCompare(month string) (all []string) {
 	for _, s := range f.close(closeRequest(month, statements.Waivable...)).Statements {
 		for _, l := range s.Lines {
 			all = append(all, strings.Join(strings.Fields(fmt.Sprint(path.Join(l.LineNamespace, l.Name), " ", l.Period, " ", l.Kind, " ", l.Source(), " ", l.TermID, " ", l.Amount)), " "))
-			if l.Kind != statement.Charge || l.Period == month { // A bill has late charges in their own month.
+			if l.Kind != statement.Charge || l.Period.String() == month { // A bill has late charges in their own month.
 				f.must(exact.Add(s.Currency, l.Exact))
 			}
 		}
@@ -127,7 +127,7 @@ func TestClosedMonthKeepsItsTerms(t *testing.T) {
 	f.Account(account{Name: "acme", At: at("2027-03-03"), Terms: `"credits": [{"id": "starter", "amount": "100", "currency": "EUR"}]`})
 	f.Charge(s, cpu("2027-03-10", 13))
 	f.must(f.Store.Read(t.Context(), store.Scope{}, func(snap *store.Snapshot) error {
-		all, err := report.AccountSummaries(t.Context(), snap, period("2027-03"))
+		all, err := report.AccountSummaries(t.Context(), snap, bill.MonthNamed("2027-03"))
 		f.must(err)
 		got := []string{strconv.Itoa(len(all))}
 		for _, a := range all {

@@ -51,8 +51,8 @@ func WriteRecords(out *csv.Writer, all []statement.Statement) {
 		for j := range s.Lines {
 			l := &s.Lines[j]
 			_ = out.Write(slices.Concat([]string{
-				text(string(s.Number)), s.Period, closedAt, text(s.Issuer), text(cmp.Or(s.Namespace, l.LineNamespace)), string(s.NamespaceUID), s.Currency,
-				strconv.Itoa(l.Position), text(l.Name), l.UID, l.Period, string(l.Kind), text(string(l.Meter)), text(string(l.AdjustmentID)), text(l.Offering),
+				text(string(s.Number)), s.Period.String(), closedAt, text(s.Issuer), text(cmp.Or(s.Namespace, l.LineNamespace)), string(s.NamespaceUID), s.Currency,
+				strconv.Itoa(l.Position), text(l.Name), l.UID, l.Period.String(), string(l.Kind), text(string(l.Meter)), text(string(l.AdjustmentID)), text(l.Offering),
 				l.Exact.Decimal(), l.Amount, text(l.Class), text(s.AccountName), text(l.TermID),
 			}, detailCells(s, l), parties)[:width])
 		}

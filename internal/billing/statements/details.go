@@ -38,10 +38,10 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 			drawn[contract.CreditKey{AccountUID: a.AccountUID, ID: a.TermID, Currency: a.Currency}] -= money.Micros(a.Amount)
 		}
 	}
-	explained := map[string]settlement.Explanation{}
+	explained := map[bill.Month]settlement.Explanation{}
 	contractID := statement.Optional(statement.ContractID(d.Month))
 	for _, result := range d.contracted.results {
-		explained[result.Record.Period.String()] = result.Explain()
+		explained[result.Record.Period.Month()] = result.Explain()
 	}
 	for i := range d.statements {
 		s := &d.statements[i]
@@ -100,14 +100,14 @@ func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom 
 }
 
 // drawnThrough returns what is booked against each prepaid credit for the statements through a month.
-func drawnThrough(ctx context.Context, snap *store.Snapshot, month bill.Period) (map[contract.CreditKey]money.Micros, error) {
+func drawnThrough(ctx context.Context, snap *store.Snapshot, month bill.Month) (map[contract.CreditKey]money.Micros, error) {
 	type row struct {
 		contract.CreditKey
 
 		Amount money.Micros
 	}
 	drawn := map[contract.CreditKey]money.Micros{}
-	return drawn, postgres.Each(ctx, snap.Tx, snap.Query("the credits", sqlFile("credits_drawn"), pgx.NamedArgs{"to": month.To}), func(r *row) error {
+	return drawn, postgres.Each(ctx, snap.Tx, snap.Query("the credits", sqlFile("credits_drawn"), pgx.NamedArgs{"to": month.End()}), func(r *row) error {
 		drawn[r.CreditKey] = r.Amount
 		return nil
 	})
@@ -122,7 +122,7 @@ func balances(s *statement.Statement, account *contract.Account, drawn map[contr
 		}
 		taken := drawn[contract.CreditKey{AccountUID: account.UID, ID: c.ID, Currency: c.Currency}]
 		used := slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Kind == statement.Prepaid && l.TermID == c.ID })
-		if c.Currency == s.Currency && (used || taken < granted && !c.EndsBefore(bill.MonthNamed(s.Period))) {
+		if c.Currency == s.Currency && (used || taken < granted && !c.EndsBefore(s.Period)) {
 			all = append(all, statement.Balance{ID: c.ID, Granted: bill.Micros(granted), From: c.From, Until: c.Until}.After(s.Period, bill.Micros(taken)))
 		}
 	}

@@ -24,7 +24,7 @@ import (
 func (f fixture) list(scope store.Scope, month string) (all []statement.Statement) {
 	f.t.Helper()
 	f.must(f.Store.Read(f.t.Context(), scope, func(s *store.Snapshot) (err error) {
-		all, err = statements.List(f.t.Context(), s, statements.Filter{Month: period(month)})
+		all, err = statements.List(f.t.Context(), s, statements.Filter{Month: bill.MonthNamed(month)})
 		return err
 	}))
 	return all
@@ -244,7 +244,7 @@ metadata: {namespace: catalogue, name: plan}
 spec: {pricing: {subscriptionFee: `+fee+`}}`, 250*unit))
 	f.must(err)
 	_, err = statements.Rerate(t.Context(), f.Store, statements.RerateRequest{
-		Booking: statements.Booking{ID: "fix", Reason: "Wrong rate", Now: at("2027-02-10")}, Month: period("2027-01"), Prices: prices, MaxAmount: 1000 * unit,
+		Booking: statements.Booking{ID: "fix", Reason: "Wrong rate", Now: at("2027-02-10")}, Month: bill.MonthNamed("2027-01"), Prices: prices, MaxAmount: 1000 * unit,
 	})
 	f.must(err)
 	f.member("b", "acme", "[]", cpu("2027-01-25", 10))

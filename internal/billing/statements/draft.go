@@ -35,7 +35,7 @@ func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q
 	if d.directory, err = readDirectory(ctx, snap); err != nil {
 		return nil, err
 	}
-	earlier = append(earlier, d.contracts.MinimumMonths(q.Month.From)...)
+	earlier = append(earlier, d.contracts.MinimumMonths(q.Month.Start())...)
 	slices.SortFunc(earlier, time.Time.Compare)
 	earlier = slices.CompactFunc(earlier, time.Time.Equal)
 	reader := store.ChargeReader{Snapshot: snap, Priced: true}
@@ -62,7 +62,7 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 	if err != nil {
 		return err
 	}
-	adjustments, err := adjustmentsBilledIn(ctx, snap, d.Month)
+	adjustments, err := adjustmentsBilledIn(ctx, snap, d.Month.Period())
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 	d.statements, err = statement.Build(entries)
 	for i := range d.statements {
 		s := &d.statements[i]
-		s.Period = d.Month.String()
+		s.Period = d.Month
 		s.Issuer = d.Issuer
 		s.IssuerDetails = d.IssuerDetails
 		if account := d.contracts.Account(s.AccountUID); account != nil {
@@ -101,7 +101,7 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 // issue numbers the statements in place, continuing after lastSerial, and stores the draft.
 func (d *draft) issue(ctx context.Context, snap *store.Snapshot, lastSerial int64) error {
 	c := postgres.Closing{
-		Month: d.Month.From, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
+		Month: d.Month.Start(), ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
 		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,
 		IdleAwaited: d.idle.awaited, Settlements: d.idle.records, Contracts: d.contracted.records,
 		IssuerDetails: d.IssuerDetails, NumberPrefix: d.NumberPrefix,

@@ -35,7 +35,7 @@ func readDirectory(ctx context.Context, snap *store.Snapshot) (directory, error)
 }
 
 // entries addresses the lines that are billed in a month to their accounts.
-func (d directory) entries(ctx context.Context, lines []settlement.Line, billed bill.Period) ([]statement.Entry, error) {
+func (d directory) entries(ctx context.Context, lines []settlement.Line, billed bill.Month) ([]statement.Entry, error) {
 	all := make([]statement.Entry, len(lines))
 	for i, l := range lines {
 		e := &all[i]
@@ -48,7 +48,7 @@ func (d directory) entries(ctx context.Context, lines []settlement.Line, billed 
 		account := d.contracts.Account(l.AccountUID)
 		if account == nil && d.contracts != nil {
 			var err error
-			if account, err = d.contracts.Addressee(ctx, l.UID, bill.MonthNamed(l.Period), billed); err != nil {
+			if account, err = d.contracts.Addressee(ctx, l.UID, l.Period, billed); err != nil {
 				return nil, err
 			}
 		}

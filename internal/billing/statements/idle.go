@@ -48,7 +48,7 @@ type idleSharing struct {
 	shares  []statement.Adjustment
 }
 
-func idleMonth(snap *store.Snapshot, month bill.Period) postgres.IdleMonth {
+func idleMonth(snap *store.Snapshot, month bill.Month) postgres.IdleMonth {
 	return postgres.IdleMonth{DB: snap.Tx, ClusterID: snap.ClusterID, Month: month}
 }
 
@@ -118,7 +118,7 @@ func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 		if l := &settled.Lines[i]; l.Unbooked() && l.Kind == statement.Idle {
 			l.AdjustmentID = idle.ID(d.Month)
 			a := adjustmentOf(*l)
-			a.BillingPeriod = d.Month.String()
+			a.BillingPeriod = d.Month
 			a.Reason = "Share of idle " + string(l.Meter) + " capacity"
 			d.idle.shares = append(d.idle.shares, a)
 		}
@@ -126,7 +126,7 @@ func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
 }
 
 // store writes the pools and books the shares, after the row in billing_periods.
-func (s idleSharing) store(ctx context.Context, snap *store.Snapshot, month bill.Period, now time.Time) error {
+func (s idleSharing) store(ctx context.Context, snap *store.Snapshot, month bill.Month, now time.Time) error {
 	if err := idleMonth(snap, month).StorePools(ctx, s.totals.Pools); err != nil || len(s.shares) == 0 {
 		return err
 	}
@@ -142,10 +142,10 @@ func (s idleSharing) report() *IdleReport {
 }
 
 // storedIdleReport returns the report of a closed month, or nil if it has none.
-func storedIdleReport(ctx context.Context, snap *store.Snapshot, month bill.Period) (*IdleReport, error) {
+func storedIdleReport(ctx context.Context, snap *store.Snapshot, month bill.Month) (*IdleReport, error) {
 	missing, err := query[int](ctx, snap, "the close",
 		"SELECT idle_hours_missing FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period AND idle_hours_missing IS NOT NULL",
-		pgx.NamedArgs{"period": month.From})
+		pgx.NamedArgs{"period": month.Start()})
 	if err != nil || len(missing) == 0 {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func storedIdleReport(ctx context.Context, snap *store.Snapshot, month bill.Peri
 	return newIdleReport(month, pools, missing[0], shares), err
 }
 
-func newIdleReport(month bill.Period, pools []idle.Pool, missingHours int, shares []statement.Adjustment) *IdleReport {
+func newIdleReport(month bill.Month, pools []idle.Pool, missingHours int, shares []statement.Adjustment) *IdleReport {
 	r := &IdleReport{MissingHours: missingHours, Meters: make([]IdleCost, len(pools))}
 	for i, p := range pools {
 		c := IdleCost{
@@ -165,7 +165,7 @@ func newIdleReport(month bill.Period, pools []idle.Pool, missingHours int, share
 			Measured: charge.FormatQuantity(p.Measured), Billed: charge.FormatQuantity(p.Billed),
 		}
 		for _, a := range shares {
-			if string(a.Meter) == c.Meter && a.Currency == c.Currency && a.Period == month.String() {
+			if string(a.Meter) == c.Meter && a.Currency == c.Currency && a.Period == month {
 				c.Shared += a.Amount // At most Idle.
 			}
 		}

@@ -18,7 +18,7 @@ import (
 // A Filter selects statements, the invoices of closed months. Unset fields match all.
 type Filter struct {
 	Number string
-	Month  bill.Period
+	Month  bill.Month
 
 	Account string // The name of a BillingAccount; see [store.Snapshot.Account].
 
@@ -28,7 +28,7 @@ type Filter struct {
 // List returns the stored statements in scope, by number. It returns
 // store.ErrNotFound if f.Number or f.Account matches none.
 func List(ctx context.Context, snap *store.Snapshot, f Filter) ([]statement.Statement, error) {
-	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.From.IsZero(), "period": f.Month.From, "detailed_format": statement.DetailedFormat}
+	args := pgx.NamedArgs{"number": f.Number, "all_months": f.Month.IsZero(), "period": f.Month.Start(), "detailed_format": statement.DetailedFormat}
 	if f.Account != "" {
 		account, err := snap.Account(ctx, f.Account)
 		if err != nil {

@@ -52,7 +52,7 @@ func (f fixture) subscribe(namespace, name string, rows ...charges) subscription
 
 // closeRequest closes a month at the earliest time that the default grace permits.
 func closeRequest(month string, allow ...string) statements.CloseRequest {
-	return statements.CloseRequest{Month: period(month), Now: period(month).To.Add(24 * time.Hour), Grace: statements.DefaultGrace, Allow: allow}
+	return statements.CloseRequest{Month: bill.MonthNamed(month), Now: period(month).To.Add(24 * time.Hour), Grace: statements.DefaultGrace, Allow: allow}
 }
 
 func (f fixture) close(q statements.CloseRequest) statements.CloseResult {
@@ -67,7 +67,7 @@ func booking(id string) statements.Booking {
 }
 
 func credit(id, reference, month string, micros bill.Micros) statements.AdjustRequest {
-	return statements.AdjustRequest{Booking: booking(id), Subscription: reference, Month: period(month), Kind: statement.Credit, Amount: micros, Currency: "EUR"}
+	return statements.AdjustRequest{Booking: booking(id), Subscription: reference, Month: bill.MonthNamed(month), Kind: statement.Credit, Amount: micros, Currency: "EUR"}
 }
 
 func (f fixture) adjust(q statements.AdjustRequest) statements.BookingResult {

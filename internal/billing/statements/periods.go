@@ -11,6 +11,6 @@ import (
 )
 
 // earlierOpenMonths returns the starts of the months that must be closed before month.
-func earlierOpenMonths(ctx context.Context, snap *store.Snapshot, history store.Closes, month bill.Period) ([]time.Time, error) {
-	return query[time.Time](ctx, snap, "the open months", sqlFile("open_months"), pgx.NamedArgs{"from": history.Last().To, "to": month.From})
+func earlierOpenMonths(ctx context.Context, snap *store.Snapshot, history store.Closes, month bill.Month) ([]time.Time, error) {
+	return query[time.Time](ctx, snap, "the open months", sqlFile("open_months"), pgx.NamedArgs{"from": history.Last().End(), "to": month.Start()})
 }

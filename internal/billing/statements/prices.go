@@ -25,8 +25,10 @@ import (
 
 // A chargeKey identifies the line of a close that bills some charges.
 type chargeKey struct {
-	uid, period, currency string
-	source                meter.Name
+	uid      string
+	period   bill.Month
+	currency string
+	source   meter.Name
 }
 
 // A priceList holds the quantities and unit prices of the charges that a close bills.
@@ -113,16 +115,16 @@ func (list priceList) monthlyPrices(l *statement.Line, prices []statement.Price)
 		if monthly == nil {
 			monthly = make([]*decimal.Decimal, len(prices))
 		}
-		monthly[i] = new(monthlyPrice(*p.UnitPrice, bill.MonthNamed(l.Period)))
+		monthly[i] = new(monthlyPrice(*p.UnitPrice, l.Period))
 	}
 	return monthly
 }
 
 // monthlyPrice returns the shortest price per month that gives a unit price, which was truncated
 // when it was stored. Unlike the PriceBook's rate, it includes the margin.
-func monthlyPrice(unitPrice decimal.Decimal, month bill.Period) decimal.Decimal {
+func monthlyPrice(unitPrice decimal.Decimal, month bill.Month) decimal.Decimal {
 	const storedDecimals = 18
-	hours := decimal.FromInt(int64(month.To.Sub(month.From) / hour.Length))
+	hours := decimal.FromInt(int64(month.End().Sub(month.Start()) / hour.Length))
 	least := unitPrice.Mul(hours)
 	width := decimal.FromBig(big.NewInt(1), -storedDecimals).Mul(hours)
 	middle := new(big.Rat).Add(least.Rat(), new(big.Rat).Quo(width.Rat(), big.NewRat(2, 1)))

@@ -228,7 +228,7 @@ func (p *contractPlay) adjustSome(month string) {
 		}
 		for _, to := range append([]payer{u.payer}, u.halves[:len(u.halves)/2]...) {
 			p.adjust(statements.AdjustRequest{
-				Booking: booking(fmt.Sprint(to.addressee, "-", month, "-", i)), Subscription: to.UID, Month: period(line.Month), Kind: statement.Kind(line.Kind),
+				Booking: booking(fmt.Sprint(to.addressee, "-", month, "-", i)), Subscription: to.UID, Month: bill.MonthNamed(line.Month), Kind: statement.Kind(line.Kind),
 				Amount: bill.Micros(micros), Currency: line.Currency, Meter: line.Subject, Allow: statements.Confirmable,
 			})
 			p.ledgers[to.addressee].Add(reference.Entry{Line: line, Micros: micros})
@@ -260,7 +260,7 @@ func lineSums(all []statement.Statement, addressee string) map[reference.Line]in
 	for _, s := range all {
 		for _, l := range s.Lines {
 			if s.Addressee() == addressee {
-				sums[reference.Line{Currency: s.Currency, Month: l.Period, Kind: string(l.Kind), Subject: string(l.Source()) + l.TermID}] += int64(l.Exact)
+				sums[reference.Line{Currency: s.Currency, Month: l.Period.String(), Kind: string(l.Kind), Subject: string(l.Source()) + l.TermID}] += int64(l.Exact)
 			}
 		}
 	}
@@ -324,7 +324,7 @@ func (p *contractPlay) billed(month, name string) (sums bill.Sums) {
 			if l.Kind == statement.Charge {
 				in = l.Period
 			}
-			if in == month && (name == "" || name == s.AccountName) {
+			if in.String() == month && (name == "" || name == s.AccountName) {
 				p.must(sums.Add(s.Currency, l.Exact))
 			}
 		}
@@ -335,7 +335,7 @@ func (p *contractPlay) billed(month, name string) (sums bill.Sums) {
 func (p *contractPlay) checkExport(month string) {
 	var file bytes.Buffer
 	p.must(p.Store.Read(p.t.Context(), store.Scope{}, func(s *store.Snapshot) error {
-		_, err := export.Write(p.t.Context(), s, export.Request{Month: period(month), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, &file)
+		_, err := export.Write(p.t.Context(), s, export.Request{Month: bill.MonthNamed(month), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, &file)
 		return err
 	}))
 	rows, err := csv.NewReader(&file).ReadAll()
@@ -343,7 +343,7 @@ func (p *contractPlay) checkExport(month string) {
 	invoice, cost := slices.Index(rows[0], "InvoiceId"), slices.Index(rows[0], "BilledCost")
 	want, got := map[string]int64{}, map[string]int64{}
 	for _, s := range p.issued {
-		if s.Period == month {
+		if s.Period.String() == month {
 			want[string(s.Number)] = reference.Term{Amount: s.Total}.Micros()
 		}
 	}

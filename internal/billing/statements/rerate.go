@@ -25,7 +25,7 @@ import (
 type RerateRequest struct {
 	Booking
 
-	Month        bill.Period
+	Month        bill.Month
 	Hours        bill.Period // Within Month. The zero value selects all of it.
 	Meters       []string    // Empty selects all that Prices name.
 	Prices       whatif.Prices
@@ -40,7 +40,7 @@ func (q RerateRequest) Validate() error {
 		_, badReference = bill.ParseReference(q.Subscription)
 	}
 	errs := []error{q.Booking.Validate(), q.checkMonth(q.Month), badReference}
-	if h := q.Hours; h != (bill.Period{}) && (h.From.Before(q.Month.From) || h.To.After(q.Month.To) || !h.From.Before(h.To)) {
+	if h := q.Hours; h != (bill.Period{}) && (h.From.Before(q.Month.Start()) || h.To.After(q.Month.End()) || !h.From.Before(h.To)) {
 		errs = append(errs, bill.Invalidf("--from and --to must select hours of %s, and --to is exclusive: such as --from %[1]s-10 --to %[1]s-20T12", q.Month))
 	}
 	for _, m := range q.Meters {
@@ -70,7 +70,7 @@ func Rerate(ctx context.Context, db *store.Store, q RerateRequest) (BookingResul
 	}
 	r := &rerating{RerateRequest: q, pricesJSON: string(prices), namespaces: append([]string{}, q.Scope.Namespaces...)}
 	if r.Hours == (bill.Period{}) {
-		r.Hours = q.Month
+		r.Hours = q.Month.Period()
 	}
 	r.Meters = slices.Compact(slices.Sorted(slices.Values(q.Meters)))
 	result, err := q.book(ctx, db, r)
@@ -92,7 +92,7 @@ type rerating struct {
 // repeats reports whether the request is a retry of the one stored under its id.
 func (r *rerating) repeats(ctx context.Context, snap *store.Snapshot, _ []statement.Adjustment) (bool, error) {
 	roots, err := query[string](ctx, snap, "the re-rating", sqlFile("same_rerating"), pgx.NamedArgs{
-		"id": r.ID, "period": r.Month.From, "end": r.Month.To, "from": r.Hours.From, "to": r.Hours.To,
+		"id": r.ID, "period": r.Month.Start(), "end": r.Month.End(), "from": r.Hours.From, "to": r.Hours.To,
 		"selected": r.namespaces, "meters": r.Meters, "prices": r.pricesJSON,
 	})
 	if err != nil || len(roots) == 0 {
@@ -134,7 +134,7 @@ func (r *rerating) prepare(ctx context.Context, snap *store.Snapshot) (rows []st
 		return rows, err
 	}
 	return rows, postgres.AddRerating(ctx, snap.Tx, snap.ClusterID, postgres.Rerating{
-		ID: r.ID, Reason: r.Reason, PricesJSON: r.pricesJSON, Month: r.Month.From, Hours: r.Hours, RootUID: root.UID, Namespaces: r.namespaces,
+		ID: r.ID, Reason: r.Reason, PricesJSON: r.pricesJSON, Month: r.Month, Hours: r.Hours, RootUID: root.UID, Namespaces: r.namespaces,
 		Meters: r.Meters, Covered: corrected.Covered, Quantities: corrected.Quantities,
 	}, r.Now)
 }
@@ -232,7 +232,7 @@ func (r *rerating) warnIfIncomplete(ctx context.Context, snap *store.Snapshot) e
 // differences returns what remains to be booked for the covered meters after the earlier
 // re-ratings and their reversals.
 func (r *rerating) differences(ctx context.Context, snap *store.Snapshot, corrected whatif.Corrected) ([]settlement.Line, error) {
-	earlier, err := readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @from", pgx.NamedArgs{"from": r.Month.From})
+	earlier, err := readAdjustments(ctx, snap, "a.kind = 'rerate' AND a.period = @from", pgx.NamedArgs{"from": r.Month.Start()})
 	if err != nil {
 		return nil, err
 	}

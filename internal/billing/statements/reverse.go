@@ -75,7 +75,7 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 	if len(rows) == 0 {
 		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, store.ErrNotFound)
 	}
-	if err := q.requireLatestQuantities(ctx, snap, bill.MonthNamed(rows[0].Period)); err != nil {
+	if err := q.requireLatestQuantities(ctx, snap, rows[0].Period); err != nil {
 		return nil, err
 	}
 	// A price correction (re-rating) stores only the difference from earlier ones, so
@@ -90,7 +90,7 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 
 // requireLatestQuantities refuses to reverse a re-rating whose changed quantities a later one
 // has taken over, because idle cost would still be divided by them.
-func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *store.Snapshot, month bill.Period) error {
+func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *store.Snapshot, month bill.Month) error {
 	all, err := snap.Reratings(ctx, month)
 	i := slices.IndexFunc(all, func(r store.Rerating) bool { return r.ID == q.Reverses && r.HasQuantities })
 	if i < 0 {
@@ -109,8 +109,8 @@ func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *store
 
 // waiveIdle negates all idle shares of a month, including what re-ratings and later closes
 // have added to them.
-func (q ReverseRequest) waiveIdle(ctx context.Context, snap *store.Snapshot, month bill.Period) ([]statement.Adjustment, error) {
-	booked, err := readAdjustments(ctx, snap, "a.kind = 'idle' AND a.period = @from", pgx.NamedArgs{"from": month.From})
+func (q ReverseRequest) waiveIdle(ctx context.Context, snap *store.Snapshot, month bill.Month) ([]statement.Adjustment, error) {
+	booked, err := readAdjustments(ctx, snap, "a.kind = 'idle' AND a.period = @from", pgx.NamedArgs{"from": month.Start()})
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func (d *draft) checkUnbilled(ctx context.Context, snap *store.Snapshot) {
 	err := pgx.BeginFunc(ctx, snap.Tx, func(savepoint pgx.Tx) (err error) {
 		nested := *snap
 		nested.Tx = savepoint
-		summary, err = unbilled.Summarize(ctx, &nested, d.Month, d.Now)
+		summary, err = unbilled.Summarize(ctx, &nested, d.Month.Period(), d.Now)
 		return err
 	})
 	if err != nil {

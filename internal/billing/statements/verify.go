@@ -9,7 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -45,8 +44,8 @@ func Verify(ctx context.Context, db *store.Store, q audit.Request) (Verification
 	})
 	// One snapshot per close, because a long one would hold up VACUUM and retention.
 	for i := 0; err == nil && i < len(history); i++ {
-		c := closeCheck{result: &v, Close: history[i], month: bill.MonthOf(history[i].Period), earlier: history[:i], uid: uid}
-		if c.month.To.After(q.From) && (q.To.IsZero() || c.month.From.Before(q.To)) {
+		c := closeCheck{result: &v, Close: history[i], earlier: history[:i], uid: uid}
+		if c.Period.End().After(q.From) && (q.To.IsZero() || c.Period.Start().Before(q.To)) {
 			err = db.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error { return c.run(ctx, snap) })
 		}
 	}
@@ -57,7 +56,6 @@ func Verify(ctx context.Context, db *store.Store, q audit.Request) (Verification
 type closeCheck struct {
 	store.Close
 
-	month   bill.Period
 	earlier store.Closes
 	stored  []statement.Statement
 	uid     string // Limits the comparison of lines. Empty selects all.
@@ -65,14 +63,14 @@ type closeCheck struct {
 }
 
 func (c closeCheck) reportf(format string, args ...any) {
-	c.result.Differences = append(c.result.Differences, "statements of "+c.month.String()+": "+fmt.Sprintf(format, args...))
+	c.result.Differences = append(c.result.Differences, "statements of "+c.Period.String()+": "+fmt.Sprintf(format, args...))
 }
 
 func (c closeCheck) run(ctx context.Context, snap *store.Snapshot) error {
 	if c.FormatVersion < statement.MonthlyIdleFormat || c.FormatVersion > statement.FormatVersion {
-		return fmt.Errorf("cannot verify the statements of %s: format version %d needs a newer release", c.month, c.FormatVersion)
+		return fmt.Errorf("cannot verify the statements of %s: format version %d needs a newer release", c.Period, c.FormatVersion)
 	}
-	stored, err := List(ctx, snap, Filter{Month: c.month})
+	stored, err := List(ctx, snap, Filter{Month: c.Period})
 	if err != nil {
 		return err
 	}

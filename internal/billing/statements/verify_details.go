@@ -26,7 +26,7 @@ func (c closeCheck) checkDetails(ctx context.Context, snap *store.Snapshot, d di
 	if err != nil {
 		return err
 	}
-	drawn, err := drawnThrough(ctx, snap, c.month)
+	drawn, err := drawnThrough(ctx, snap, c.Period)
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list 
 	if l.Source() == meter.Subscription && len(want.Prices) == len(l.Prices) && list.fees[l.UID].Ended() {
 		// A deactivation that was recorded after the close can have an earlier date.
 		for i, p := range l.Prices {
-			if p.To.After(want.Prices[i].To) && !p.To.After(bill.MonthNamed(l.Period).To) {
+			if p.To.After(want.Prices[i].To) && !p.To.After(l.Period.End()) {
 				want.Prices[i].To = p.To
 			}
 		}
@@ -106,8 +106,8 @@ func multiplies(p statement.Price) bool {
 // checkContractDetails compares the details of the contract lines of one month with its settlement.
 func (c closeCheck) checkContractDetails(result settlement.ContractResult) {
 	explained := result.Explain()
-	period := result.Record.Period.String()
-	id := statement.Optional(statement.ContractID(c.month))
+	period := result.Record.Period.Month()
+	id := statement.Optional(statement.ContractID(c.Period))
 	granted := map[contract.CreditKey]bill.Micros{}
 	for _, a := range result.Record.Accounts {
 		for _, credit := range a.Credits {

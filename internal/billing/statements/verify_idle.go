@@ -15,8 +15,8 @@ import (
 // checkMonthlyIdle recomputes the idle shares of format 1 from the pools that the close
 // stored and from the charges within its cut-offs. dropped is the result of readCharges.
 func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *store.Snapshot, cutoffs spans, adjustments []statement.Adjustment, dropped func(statement.LineKey) bool) error {
-	m := idleMonth(snap, c.month)
-	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a statement.Adjustment) bool { return a.ID != idle.ID(c.month) })
+	m := idleMonth(snap, c.Period)
+	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a statement.Adjustment) bool { return a.ID != idle.ID(c.Period) })
 	quantities, err := monthlyQuantities(ctx, m)
 	if err != nil || len(quantities) == 0 && len(booked) == 0 {
 		return err
@@ -27,9 +27,9 @@ func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *store.Snapshot, 
 	}
 	// With --subscription, dropped knows only that Subscription.
 	incomplete := func(uid string) bool {
-		return c.uid != "" && uid != c.uid || dropped(statement.LineKey{UID: uid, Period: c.month.String(), Kind: statement.Charge})
+		return c.uid != "" && uid != c.uid || dropped(statement.LineKey{UID: uid, Period: c.Period, Kind: statement.Charge})
 	}
-	complete := !slices.ContainsFunc(cutoffs.columns().UIDs, func(uid string) bool { return !cutoffs[uid].last.Before(c.month.From) && incomplete(uid) })
+	complete := !slices.ContainsFunc(cutoffs.columns().UIDs, func(uid string) bool { return !cutoffs[uid].last.Before(c.Period.Start()) && incomplete(uid) })
 	if err := c.checkPools(ctx, m, pools, quantities, complete); err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ type lineID struct {
 func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error {
 	cutoffs, err := readSpans(ctx, snap,
 		"SELECT subscription_uid::text AS uid, first_hour, last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period = @period",
-		pgx.NamedArgs{"period": c.Period})
+		pgx.NamedArgs{"period": c.Period.Start()})
 	if err != nil {
 		return err
 	}
@@ -35,7 +35,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 	if err != nil {
 		return err
 	}
-	adjustments, err := adjustmentsBilledIn(ctx, snap, bill.Period{From: c.earlier.Last().To, To: c.month.To})
+	adjustments, err := adjustmentsBilledIn(ctx, snap, bill.Period{From: c.earlier.Last().End(), To: c.Period.End()})
 	if err != nil {
 		return err
 	}
@@ -53,8 +53,8 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 			excess[id] = billed[id]
 		}
 	}
-	d.contracts.AsOf(c.month)
-	entries, err := d.entries(ctx, recordedLines(charges, adjustments, c.AssumedCurrency), c.month)
+	d.contracts.AsOf(c.Period)
+	entries, err := d.entries(ctx, recordedLines(charges, adjustments, c.AssumedCurrency), c.Period)
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 // the oldest ones. It looks at rows, not partitions, because a late charge can recreate a
 // dropped partition.
 func (c closeCheck) readCharges(ctx context.Context, snap *store.Snapshot, billed spans) (charges []chargeSum, dropped func(statement.LineKey) bool, err error) {
-	covered, err := readSpans(ctx, snap, sqlFile("covered_hours"), pgx.NamedArgs{"period": c.Period, "uid": c.uid})
+	covered, err := readSpans(ctx, snap, sqlFile("covered_hours"), pgx.NamedArgs{"period": c.Period.Start(), "uid": c.uid})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -99,6 +99,6 @@ func (c closeCheck) readCharges(ctx context.Context, snap *store.Snapshot, bille
 	}
 	return charges, func(l statement.LineKey) bool {
 		hours, hasCutoff := billed[l.UID]
-		return l.Kind == statement.Charge && hasCutoff && (!hasRows[[2]string{l.UID, l.Period}] || retained[l.UID].first.After(hours.first))
+		return l.Kind == statement.Charge && hasCutoff && (!hasRows[[2]string{l.UID, l.Period.String()}] || retained[l.UID].first.After(hours.first))
 	}, nil
 }

@@ -23,14 +23,14 @@ import (
 // may remain to be booked. It skips a month whose charges retention has dropped.
 func (c closeCheck) checkSettlements(ctx context.Context, snap *store.Snapshot, d directory, adjustments []statement.Adjustment) error {
 	const sql = "SELECT settlements FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period"
-	records, err := postgres.One[[]settlement.Record](ctx, snap.Tx, snap.Query("the settlements", sql, pgx.NamedArgs{"period": c.Period}))
+	records, err := postgres.One[[]settlement.Record](ctx, snap.Tx, snap.Query("the settlements", sql, pgx.NamedArgs{"period": c.Period.Start()}))
 	if err != nil {
 		return err
 	}
 	for _, a := range adjustments {
-		month := bill.MonthNamed(a.Period)
-		if a.ID == idle.ID(c.month) && !slices.ContainsFunc(records, func(r settlement.Record) bool { return r.Period.From.Equal(month.From) }) {
-			records = append(records, settlement.Record{Period: month})
+		month := a.Period
+		if a.ID == idle.ID(c.Period) && !slices.ContainsFunc(records, func(r settlement.Record) bool { return r.Period.From.Equal(month.Start()) }) {
+			records = append(records, settlement.Record{Period: month.Period()})
 		}
 	}
 	if len(records) == 0 {
@@ -45,7 +45,7 @@ func (c closeCheck) checkSettlements(ctx context.Context, snap *store.Snapshot, 
 		return err
 	}
 	for _, record := range records {
-		month, err := settler.Recorded(ctx, record, c.month)
+		month, err := settler.Recorded(ctx, record, c.Period)
 		if _, dropped := errors.AsType[*bill.RefusalError](err); dropped {
 			continue
 		}
@@ -79,7 +79,7 @@ func (c closeCheck) checkSettlement(month settlement.Month) error {
 // checkHours compares the stored inputs with their sources. Charges can become final after
 // the close, so the billed quantity may have grown.
 func (c closeCheck) checkHours(ctx context.Context, snap *store.Snapshot, record settlement.Record) error {
-	current, err := idleMonth(snap, record.Period).Hours(ctx)
+	current, err := idleMonth(snap, record.Period.Month()).Hours(ctx)
 	if err != nil {
 		return err
 	}

@@ -40,7 +40,7 @@ type ChargeSum struct {
 // assumedCurrency, or bill.UnknownCurrency.
 func (c *ChargeSum) Line(assumedCurrency string) settlement.Line {
 	l := settlement.Line{
-		Kind: statement.Charge, UID: c.UID, VersionID: c.VersionID, Period: bill.MonthOf(c.First).String(), Meter: c.Meter,
+		Kind: statement.Charge, UID: c.UID, VersionID: c.VersionID, Period: bill.MonthOf(c.First), Meter: c.Meter,
 		Currency: c.Currency, Amount: c.Amount, Quantity: c.Quantity,
 	}
 	if l.Currency == "" || l.Currency == bill.UnknownCurrency { // A PriceBook or Offering can name this code.
@@ -72,7 +72,7 @@ func (r ChargeReader) args(args pgx.NamedArgs) pgx.NamedArgs {
 }
 
 // Month returns a month's final and provisional charges. Nil uids select all Subscriptions.
-func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
+func (r ChargeReader) Month(ctx context.Context, month bill.Month, uids []string) ([]ChargeSum, error) {
 	sums, err := r.month(ctx, month, uids)
 	if err != nil {
 		return nil, err
@@ -82,16 +82,16 @@ func (r ChargeReader) Month(ctx context.Context, month bill.Period, uids []strin
 	whole := map[string]postgres.Cutoff{}
 	for _, c := range sums {
 		if mixed(c) {
-			whole[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.From, LastHour: month.To.Add(-time.Hour)}
+			whole[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.Start(), LastHour: month.End().Add(-time.Hour)}
 		}
 	}
 	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), mixedCurrencies)
 	return append(slices.DeleteFunc(sums, mixed), split...), err
 }
 
-func (r ChargeReader) month(ctx context.Context, month bill.Period, uids []string) ([]ChargeSum, error) {
+func (r ChargeReader) month(ctx context.Context, month bill.Month, uids []string) ([]ChargeSum, error) {
 	s := r.Snapshot
-	args := r.args(pgx.NamedArgs{"from": month.From, "to": month.To, "uids": uids})
+	args := r.args(pgx.NamedArgs{"from": month.Start(), "to": month.End(), "uids": uids})
 	if r.checked {
 		covered, err := postgres.One[bool](ctx, s.Tx, s.Query("the number of charges", sqlFile("sums_cover_rows"), args))
 		if err != nil {
@@ -107,7 +107,7 @@ func (r ChargeReader) month(ctx context.Context, month bill.Period, uids []strin
 	}
 	sums := []ChargeSum{}
 	err := postgres.Each(ctx, s.Tx, s.Query("the charges", sqlFile("stored_month"), args), func(c *row) error {
-		c.Month = month.From.UTC()
+		c.Month = month.Start()
 		c.First = c.firstHour()
 		c.Last = c.LastHour()
 		c.Rows = c.count()
@@ -181,7 +181,7 @@ func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, only 
 }
 
 // Through is like Month, but ends with each Subscription's hour in last.
-func (r ChargeReader) Through(ctx context.Context, month bill.Period, uids []string, last map[string]time.Time) ([]ChargeSum, error) {
+func (r ChargeReader) Through(ctx context.Context, month bill.Month, uids []string, last map[string]time.Time) ([]ChargeSum, error) {
 	sums, err := r.Month(ctx, month, uids)
 	if err != nil {
 		return nil, err
@@ -189,7 +189,7 @@ func (r ChargeReader) Through(ctx context.Context, month bill.Period, uids []str
 	shortened := map[string]postgres.Cutoff{}
 	for _, c := range sums {
 		if c.Last.After(last[c.UID]) {
-			shortened[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.From, LastHour: last[c.UID]}
+			shortened[c.UID] = postgres.Cutoff{UID: c.UID, FirstHour: month.Start(), LastHour: last[c.UID]}
 		}
 	}
 	rest, err := r.Hours(ctx, slices.Collect(maps.Values(shortened)))

@@ -14,7 +14,7 @@ import (
 // A Close records that a month was closed, that is, invoiced. It also closes all earlier
 // months. It is a row of billing_periods.
 type Close struct {
-	Period          time.Time
+	Period          bill.Month
 	Issuer          string
 	IssuerDetails   statement.IssuerDetails
 	NumberPrefix    string
@@ -32,23 +32,23 @@ func (s *Snapshot) Closes(ctx context.Context) (Closes, error) {
 }
 
 // Last returns the latest closed month, or the zero value.
-func (c Closes) Last() bill.Period {
+func (c Closes) Last() bill.Month {
 	if len(c) == 0 {
-		return bill.Period{}
+		return 0
 	}
-	return bill.MonthOf(c[len(c)-1].Period)
+	return c[len(c)-1].Period
 }
 
 // FirstOpen returns the start of the month after the last close, or the zero time.
-func (c Closes) FirstOpen() time.Time { return c.Last().To }
+func (c Closes) FirstOpen() time.Time { return c.Last().End() }
 
 // Closed reports whether a month is closed.
-func (c Closes) Closed(month bill.Period) bool { return month.From.Before(c.FirstOpen()) }
+func (c Closes) Closed(month bill.Month) bool { return month <= c.Last() }
 
 // Covering returns the close that closed a month, or the zero value if the month is open.
-func (c Closes) Covering(month bill.Period) Close {
+func (c Closes) Covering(month bill.Month) Close {
 	for _, each := range c {
-		if !each.Period.Before(month.From) {
+		if each.Period >= month {
 			return each
 		}
 	}
@@ -57,9 +57,9 @@ func (c Closes) Covering(month bill.Period) Close {
 
 // BillingMonth returns the month that bills a new adjustment of a month: that month if it is
 // open, or else the first open one.
-func (c Closes) BillingMonth(month bill.Period) bill.Period {
+func (c Closes) BillingMonth(month bill.Month) bill.Month {
 	if c.Closed(month) {
-		return bill.MonthOf(c.FirstOpen())
+		return c.Last().Next()
 	}
 	return month
 }
@@ -81,7 +81,7 @@ func (c Closes) Issued() (count int64) {
 }
 
 // LastClosed returns the latest closed month, or the zero value.
-func (s *Snapshot) LastClosed(ctx context.Context) (bill.Period, error) {
+func (s *Snapshot) LastClosed(ctx context.Context) (bill.Month, error) {
 	closes, err := s.Closes(ctx)
 	return closes.Last(), err
 }
@@ -96,10 +96,10 @@ func (s *Snapshot) Closed(ctx context.Context, p bill.Period) (bool, error) {
 }
 
 // Cutoffs returns the last hour of each Subscription that the closes through a month billed.
-func (s *Snapshot) Cutoffs(ctx context.Context, month bill.Period) (map[string]time.Time, error) {
+func (s *Snapshot) Cutoffs(ctx context.Context, month bill.Month) (map[string]time.Time, error) {
 	const sql = "SELECT subscription_uid::text AS uid, max(last_hour) AS last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period <= @period GROUP BY 1"
 	last := map[string]time.Time{}
-	return last, postgres.Each(ctx, s.Tx, s.Query("the cut-offs", sql, pgx.NamedArgs{"period": month.From}), func(c *postgres.Cutoff) error {
+	return last, postgres.Each(ctx, s.Tx, s.Query("the cut-offs", sql, pgx.NamedArgs{"period": month.Start()}), func(c *postgres.Cutoff) error {
 		last[c.UID] = c.LastHour
 		return nil
 	})

@@ -24,7 +24,7 @@ type Rerating struct {
 }
 
 // Reratings returns those of a month that are in effect, oldest first.
-func (s *Snapshot) Reratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
+func (s *Snapshot) Reratings(ctx context.Context, month bill.Month) ([]Rerating, error) {
 	all, err := s.AllReratings(ctx, month)
 	if err != nil || len(all) == 0 {
 		return nil, err
@@ -34,8 +34,8 @@ func (s *Snapshot) Reratings(ctx context.Context, month bill.Period) ([]Rerating
 }
 
 // AllReratings is like Reratings, but includes those that were reversed.
-func (s *Snapshot) AllReratings(ctx context.Context, month bill.Period) ([]Rerating, error) {
-	all, err := postgres.All[Rerating](ctx, s.Tx, s.Query("the re-ratings", sqlFile("reratings"), pgx.NamedArgs{"from": month.From, "to": month.To}))
+func (s *Snapshot) AllReratings(ctx context.Context, month bill.Month) ([]Rerating, error) {
+	all, err := postgres.All[Rerating](ctx, s.Tx, s.Query("the re-ratings", sqlFile("reratings"), pgx.NamedArgs{"from": month.Start(), "to": month.End()}))
 	for i := range all {
 		r := &all[i]
 		var prices struct {

@@ -19,11 +19,11 @@ func (s *Snapshot) RequireRetained(ctx context.Context, p bill.Period) error {
 
 // RequireBilled is RequireRetained for a month whose amounts are to be computed again. It
 // also refuses if only some of the charges that statements have billed are left.
-func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Period) error {
-	if err := s.RequireRetained(ctx, month); err != nil {
+func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Month) error {
+	if err := s.RequireRetained(ctx, month.Period()); err != nil {
 		return err
 	}
-	lost, err := postgres.One[bool](ctx, s.Tx, s.Query("the billed charges", sqlFile("billed_exceeds_stored"), pgx.NamedArgs{"from": month.From, "to": month.To}))
+	lost, err := postgres.One[bool](ctx, s.Tx, s.Query("the billed charges", sqlFile("billed_exceeds_stored"), pgx.NamedArgs{"from": month.Start(), "to": month.End()}))
 	if err != nil || !lost {
 		return err
 	}

@@ -33,7 +33,7 @@ func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audi
 	}
 	for rest := (bill.Period{From: q.From, To: cmp.Or(q.To, time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC))}); ; {
 		month, err := postgres.NextSummedMonth(ctx, pool, clusterID, rest)
-		if err != nil || month.From.IsZero() {
+		if err != nil || month.IsZero() {
 			return total, err
 		}
 		differences, err := postgres.DifferingSums(ctx, pool, clusterID, uid, month)
@@ -47,6 +47,6 @@ func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audi
 			fmt.Fprintf(out, "  Bills of %s are wrong. If its rows are complete, add them up again; see docs/reference/database.md#sums.\n", month)
 		}
 		total = total + int64(len(differences))
-		rest.From = month.To
+		rest.From = month.End()
 	}
 }

@@ -30,7 +30,7 @@ func (p *Prices) Contracts(ctx context.Context, s *store.Snapshot) (*report.Cont
 
 // nameAccounts gives the versions their accounts of the period's last month, to group by.
 func (r *repricer) nameAccounts(ctx context.Context, contracts *report.Contracts, p bill.Period) error {
-	month := bill.MonthOf(p.To.Add(-1))
+	month := p.LastMonth()
 	for _, v := range r.properties {
 		account, err := contracts.Addressee(ctx, v.UID, month, month)
 		if err != nil {
@@ -46,7 +46,7 @@ func (r *repricer) nameAccounts(ctx context.Context, contracts *report.Contracts
 // addContracts adds what contracts make of the month's final charges and idle shares, at the
 // original and at the proposed prices. As on a bill, only the whole cluster has the lines of
 // accounts.
-func (r *repricer) addContracts(ctx context.Context, contracts *report.Contracts, period bill.Period, idle [sides][]settlement.Line) error {
+func (r *repricer) addContracts(ctx context.Context, contracts *report.Contracts, period bill.Month, idle [sides][]settlement.Line) error {
 	month, err := contracts.Month(ctx, report.MonthQuery{Period: period, UIDs: contracts.Neighbors(r.uids), AsCharged: true})
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ import (
 // countCluster replaces the quantities with those of the whole cluster under all layers, for
 // the meters that the proposal reprices. Whether a workload is unbilled depends on every
 // Subscription that selects it, so the change cannot be counted for some of them alone.
-func (r *repricer) countCluster(ctx context.Context, month bill.Period, layers []*rerating.Layer) error {
+func (r *repricer) countCluster(ctx context.Context, month bill.Month, layers []*rerating.Layer) error {
 	meters := slices.DeleteFunc(slices.Clone(meter.Requestable()), func(m meter.Name) bool { return !r.proposal.Reprices(m) })
 	rerated := func(s *subscription) []meter.Name {
 		stack := rerating.StackOf(layers, s.uid)
@@ -34,14 +34,14 @@ func (r *repricer) countCluster(ctx context.Context, month bill.Period, layers [
 		return nil
 	}
 	cluster := &store.Snapshot{Tx: r.snapshot.Tx, ClusterID: r.snapshot.ClusterID, Aggregation: r.snapshot.Aggregation}
-	all, err := newRepricer(ctx, cluster, Request{Period: month}, r.proposal)
+	all, err := newRepricer(ctx, cluster, Request{Period: month.Period()}, r.proposal)
 	if err != nil {
 		return err
 	}
 	for _, s := range all.subscriptions {
 		s.sources = rerated(s)
 	}
-	err = all.run(ctx, month, layers)
+	err = all.run(ctx, month.Period(), layers)
 	r.quantities = all.quantities
 	return err
 }
@@ -135,7 +135,7 @@ func (r *repricer) settle(month settlement.Month) (lines [sides][]settlement.Lin
 }
 
 // addIdleShares adds the month's shares at the original and at the proposed prices.
-func (r *repricer) addIdleShares(ctx context.Context, period bill.Period) (lines [sides][]settlement.Line, warnings []string, err error) {
+func (r *repricer) addIdleShares(ctx context.Context, period bill.Month) (lines [sides][]settlement.Line, warnings []string, err error) {
 	month, err := r.settler.Charged(ctx, period)
 	if err != nil {
 		return lines, nil, err
@@ -150,7 +150,7 @@ func (r *repricer) addIdleShares(ctx context.Context, period bill.Period) (lines
 }
 
 // idleDifference returns what the proposal adds to the month's idle shares as they stand.
-func (r *repricer) idleDifference(ctx context.Context, period bill.Period) (difference []settlement.Line, warnings []string, err error) {
+func (r *repricer) idleDifference(ctx context.Context, period bill.Month) (difference []settlement.Line, warnings []string, err error) {
 	month, err := r.settler.Current(ctx, period)
 	if err != nil {
 		return nil, nil, err

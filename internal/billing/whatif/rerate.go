@@ -32,7 +32,8 @@ const (
 // A Correction selects the charges that a re-rating applies its prices to.
 type Correction struct {
 	ID           string
-	Month, Hours bill.Period
+	Month        bill.Month
+	Hours        bill.Period
 	Meters       []meter.Name // Nil for all that Prices name. A custom meter covers its classes.
 	Prices       Prices
 	Subscription string // As in a Request.
@@ -74,7 +75,7 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 	layer.From = c.Hours.From
 	layer.Named = c.Meters
 	layer.Covered = map[string]rerating.Coverage{}
-	r, err := newRepricer(ctx, s, Request{Period: c.Month, Prices: c.Prices, Subscription: c.Subscription}, layer)
+	r, err := newRepricer(ctx, s, Request{Period: c.Month.Period(), Prices: c.Prices, Subscription: c.Subscription}, layer)
 	if err != nil {
 		return Corrected{}, err
 	}
@@ -84,7 +85,7 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 		return Corrected{}, err
 	}
 	layers := append(slices.Clone(earlier), layer)
-	if err := r.run(ctx, c.Month, layers); err != nil {
+	if err := r.run(ctx, c.Month.Period(), layers); err != nil {
 		return Corrected{}, err
 	}
 	if r.kept.charged > 0 {
@@ -136,7 +137,7 @@ func (r *repricer) requireFinalUsage(ctx context.Context) error {
 	})
 }
 
-func earlierLayers(ctx context.Context, s *store.Snapshot, month bill.Period) ([]*rerating.Layer, error) {
+func earlierLayers(ctx context.Context, s *store.Snapshot, month bill.Month) ([]*rerating.Layer, error) {
 	stored, err := s.Reratings(ctx, month)
 	if err != nil {
 		return nil, err
@@ -174,7 +175,7 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 	}
 	// A closing fee can be final before the hours that precede it.
 	lastFinal, err := postgres.All[time.Time](ctx, r.snapshot.Tx,
-		r.snapshot.Query("the last final hours", sqlFile("last_final"), pgx.NamedArgs{"uids": uids, "from": c.Month.From, "to": c.Month.To}))
+		r.snapshot.Query("the last final hours", sqlFile("last_final"), pgx.NamedArgs{"uids": uids, "from": c.Month.Start(), "to": c.Month.End()}))
 	if err != nil {
 		return err
 	}
@@ -183,7 +184,7 @@ func (r *repricer) cover(ctx context.Context, c Correction, earlier []*rerating.
 		if s.complete || end.After(c.Hours.To) {
 			end = c.Hours.To
 		}
-		if !end.After(c.Hours.From) || !s.active.ActivatedAt.Before(end) || lastFinal[i].IsZero() && s.endedBy(c.Month.From, r.proposal) {
+		if !end.After(c.Hours.From) || !s.active.ActivatedAt.Before(end) || lastFinal[i].IsZero() && s.endedBy(c.Month.Start(), r.proposal) {
 			continue
 		}
 		stack := rerating.StackOf(earlier, s.uid)
@@ -236,12 +237,12 @@ func (r *repricer) coverClasses(earlier []*rerating.Layer) {
 }
 
 // differences returns a line per Subscription, source and currency whose amount changes.
-func (r *repricer) differences(month bill.Period) ([]settlement.Line, error) {
+func (r *repricer) differences(month bill.Month) ([]settlement.Line, error) {
 	var lines [sides][]settlement.Line
 	for _, k := range r.totals.keys() {
 		for at, amount := range r.totals[k].amount {
 			lines[at] = append(lines[at], settlement.Line{
-				Kind: statement.Rerate, UID: k.version.subscription.uid, Period: month.String(), Meter: k.meter, Currency: k.currency, Amount: amount,
+				Kind: statement.Rerate, UID: k.version.subscription.uid, Period: month, Meter: k.meter, Currency: k.currency, Amount: amount,
 				VersionID: k.version.id, Quantity: decimal.FromBig(&r.totals[k].quantity[at], -charge.QuantityDigits),
 			})
 		}

@@ -85,10 +85,10 @@ func (r *repricer) compare(ctx context.Context, q Request) (warnings []string, e
 	err = r.run(ctx, q.Period, []*rerating.Layer{r.proposal})
 	var idle [sides][]settlement.Line
 	if err == nil && r.settler != nil {
-		idle, warnings, err = r.addIdleShares(ctx, q.Period)
+		idle, warnings, err = r.addIdleShares(ctx, q.Period.Month())
 	}
 	if err == nil && contracts != nil {
-		err = r.addContracts(ctx, contracts, q.Period, idle)
+		err = r.addContracts(ctx, contracts, q.Period.Month(), idle)
 	}
 	return warnings, err
 }

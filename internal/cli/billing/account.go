@@ -63,7 +63,7 @@ func (o *options) billedAccounts(ctx context.Context) (names []string) {
 	if err != nil {
 		return nil
 	}
-	groups, err := reports.Groups(ctx, report.Query{Period: bill.MonthOf(o.now()), By: []bill.Key{bill.ByAccount}, FinalOnly: true})
+	groups, err := reports.Groups(ctx, report.Query{Period: bill.MonthOf(o.now()).Period(), By: []bill.Key{bill.ByAccount}, FinalOnly: true})
 	if err != nil {
 		return nil
 	}

@@ -132,7 +132,7 @@ func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bil
 	case given("period"):
 		return bill.ParseRange(f.period, now)
 	case !given("from"):
-		return bill.MonthOf(now), nil
+		return bill.MonthOf(now).Period(), nil
 	}
 	from, err := bill.ParsePeriod(f.from, now)
 	if err != nil {
@@ -231,7 +231,7 @@ func trendResult(b api.Groups) result {
 		}
 		t := newTable("MONTH", "STATE", "AMOUNT")
 		for _, m := range b.Months {
-			t.row(m.Month, monthState(m), totals[m.Month])
+			t.row(m.Month, monthState(m), totals[m.Month.String()])
 		}
 		t.row(append(totalLabel(2), b.Total)...)
 		t.write(w)

@@ -87,7 +87,7 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 		return err
 	}
 	o.progress("Preparing the statements of " + q.Month.String())
-	if q.Duplicates, err = audit.DuplicateLedgers(ctx, o.located, audit.Request{From: q.Month.From, To: q.Month.To}); err != nil {
+	if q.Duplicates, err = audit.DuplicateLedgers(ctx, o.located, audit.Request{From: q.Month.Start(), To: q.Month.End()}); err != nil {
 		return err
 	}
 	closed, err := statements.Close(ctx, db, q)
@@ -125,7 +125,7 @@ func (o *options) warnOfDefaultIssuer(ctx context.Context, q statements.CloseReq
 	}
 	return o.read(ctx, func(snap *store.Snapshot) error {
 		last, err := snap.LastClosed(ctx)
-		if err == nil && last.From.IsZero() {
+		if err == nil && last.IsZero() {
 			o.warnf(`this first close has no --issuer, so its statements permanently name the cluster id %q as their issuer; add one, such as --issuer "Platform team"`, snap.ClusterID)
 		}
 		return err

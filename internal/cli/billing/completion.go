@@ -98,7 +98,7 @@ func (o *options) candidates(ctx context.Context, name string) (values []string,
 	case "period", "from", "to":
 		values = append(values, bill.LastMonth, bill.ThisMonth)
 		for back := range 12 {
-			values = append(values, bill.MonthOf(bill.MonthOf(o.now()).From.AddDate(0, -back, 0)).String())
+			values = append(values, bill.MonthOf(bill.MonthOf(o.now()).Start().AddDate(0, -back, 0)).String())
 		}
 	case "meter":
 		for _, meter := range meter.Sources() {

@@ -360,7 +360,7 @@ func TestRerateSettlesContracts(t *testing.T) {
 
 	closeMonth := func(month string) {
 		p := billingtest.Period(month)
-		_, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: p, Now: p.To, Allow: statements.Waivable})
+		_, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: p.Month(), Now: p.To, Allow: statements.Waivable})
 		noError(t, err)
 	}
 	wantBooked := func(id, want string) {

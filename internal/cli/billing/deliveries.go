@@ -119,7 +119,7 @@ func (o *options) deliveryCommand(cmd *cobra.Command, run deliveryAction) *cobra
 // changeDeliveries prints the number of changes: as the field key, or after summary.
 func (o *options) changeDeliveries(change func(context.Context, deliveries.Store, deliveries.Filter) (int64, error), key, summary, hint string) deliveryAction {
 	return func(ctx context.Context, db deliveries.Store, f deliveries.Filter) error {
-		if f.Number == "" && f.Month.From.IsZero() {
+		if f.Number == "" && f.Month.IsZero() {
 			return bill.Invalidf("name a statement or a month, such as default-000001 or --period 2027-01")
 		}
 		n, err := change(ctx, db, f)

@@ -41,8 +41,8 @@ func (f fleetReports) Groups(ctx context.Context, q report.Query) (api.Groups, e
 }
 
 func (f fleetReports) Statements(ctx context.Context, filter statements.Filter) (list api.StatementList, err error) {
-	var last bill.Period
-	if list.Statements, last, err = f.Selection.Statements(ctx, filter); !last.To.IsZero() {
+	var last bill.Month
+	if list.Statements, last, err = f.Selection.Statements(ctx, filter); !last.IsZero() {
 		list.LastClosed = statement.Optional(last.String())
 	}
 	return list, err

@@ -60,7 +60,7 @@ earlier re-ratings. Idle shares follow. Undo it with adjust --reverse.`,
 }
 
 // parseHours narrows a month by --from and --to, either of which may be empty.
-func parseHours(month bill.Period, from, to string, now time.Time) (bill.Period, error) {
+func parseHours(month bill.Month, from, to string, now time.Time) (bill.Period, error) {
 	bound := func(flag, text string, fallback time.Time) (time.Time, error) {
 		if text == "" {
 			return fallback, nil
@@ -71,7 +71,7 @@ func parseHours(month bill.Period, from, to string, now time.Time) (bill.Period,
 		}
 		return p.From, nil
 	}
-	first, badFrom := bound("--from", from, month.From)
-	end, badTo := bound("--to", to, month.To)
+	first, badFrom := bound("--from", from, month.Start())
+	end, badTo := bound("--to", to, month.End())
 	return bill.Period{From: first, To: end}, errors.Join(badFrom, badTo)
 }

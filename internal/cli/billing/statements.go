@@ -79,7 +79,7 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter, 
 	if err != nil {
 		return err
 	}
-	if !filter.Month.To.IsZero() && filter.Month.String() > string(list.LastClosed) {
+	if !filter.Month.IsZero() && filter.Month.String() > string(list.LastClosed) {
 		where := ""
 		if o.fleet != nil {
 			where = " in every cluster"
@@ -148,7 +148,7 @@ func writeStatement(w io.Writer, s *statement.Statement) {
 		{"Address:", strings.Join(to.Address, ", ")},
 		{"Reference:", to.Reference},
 		{"Cost center:", to.CostCenter},
-		{"Period:", s.Period},
+		{"Period:", s.Period.String()},
 		{"Closed:", s.ClosedAt.Format(time.RFC3339)},
 	} {
 		if field[1] != "" {

@@ -28,7 +28,7 @@ Hours that cannot be checked are named in warnings. -n selects the workloads' na
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			now := o.now()
-			p := bill.MonthOf(now)
+			p := bill.MonthOf(now).Period()
 			if cmd.Flags().Changed("period") {
 				if p, err = bill.ParsePeriod(period, now); err != nil {
 					return err

@@ -13,7 +13,7 @@ import (
 func TestVerifyChecksStatements(t *testing.T) {
 	db := billingtest.Released(t)
 	january := billingtest.Period("2027-01")
-	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: january, Now: january.To}); err != nil {
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: january.Month(), Now: january.To}); err != nil {
 		t.Fatal(err)
 	}
 	check := func(from string, wantCode int, want string) {

@@ -82,11 +82,11 @@ func FillSumsOnce(ctx context.Context, pool *pgxpool.Pool, size int) (completed 
 }
 
 // NextSummedMonth returns the first month in which p has sums or charges, or a zero Period.
-func NextSummedMonth(ctx context.Context, db DB, clusterID string, p bill.Period) (bill.Period, error) {
+func NextSummedMonth(ctx context.Context, db DB, clusterID string, p bill.Period) (bill.Month, error) {
 	next, err := One[time.Time](ctx, db, NewQuery("find the next month with charges", sqlFile("next_summed_month"),
-		pgx.StrictNamedArgs{"cluster_id": clusterID, "from": bill.MonthOf(p.From).From, "to": p.To}))
+		pgx.StrictNamedArgs{"cluster_id": clusterID, "from": p.Month().Start(), "to": p.To}))
 	if err != nil || next.IsZero() {
-		return bill.Period{}, err
+		return 0, err
 	}
 	return bill.MonthOf(next), nil
 }
@@ -100,8 +100,8 @@ type SumDifference struct {
 }
 
 // DifferingSums compares a month's sums with its charges. An empty uid selects all Subscriptions.
-func DifferingSums(ctx context.Context, db DB, clusterID, uid string, month bill.Period) ([]SumDifference, error) {
+func DifferingSums(ctx context.Context, db DB, clusterID, uid string, month bill.Month) ([]SumDifference, error) {
 	return All[SumDifference](ctx, db, NewQuery("check the sums of "+month.String(), sqlFile("differing_sums"), pgx.StrictNamedArgs{
-		"cluster_id": clusterID, "from": month.From, "to": month.To, "first_uid": cmp.Or(uid, uuid.Nil.String()), "last_uid": cmp.Or(uid, uuid.Max.String()),
+		"cluster_id": clusterID, "from": month.Start(), "to": month.End(), "first_uid": cmp.Or(uid, uuid.Nil.String()), "last_uid": cmp.Or(uid, uuid.Max.String()),
 	}))
 }

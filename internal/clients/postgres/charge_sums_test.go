@@ -70,7 +70,7 @@ func TestSumsOfAnUpgrade(t *testing.T) {
 	pool := chargeDatabase(t)
 	mustExec(t, pool, migrationText(t, "charge_sums.down"))
 	for _, cluster := range []string{"east", "west"} {
-		mustExec(t, pool, addChargesSQL, cluster, summaryRange.First, summedMay.From.Add(50*time.Hour), 0.7, 1e6, true)
+		mustExec(t, pool, addChargesSQL, cluster, summaryRange.First, summedMay.Start().Add(50*time.Hour), 0.7, 1e6, true)
 	}
 	mustExec(t, pool, migrationText(t, "charge_sums.up"))
 
@@ -103,9 +103,9 @@ func TestSumsOfAnUpgrade(t *testing.T) {
 // TestPartlyFilledSumsOfADroppedMonth must not leave the sums of only some Subscriptions.
 func TestPartlyFilledSumsOfADroppedMonth(t *testing.T) {
 	pool := chargeDatabase(t)
-	mustExec(t, pool, addChargesSQL, "east", summedMay.From, summedMay.From.Add(9*time.Hour), 1, 1e6, false)
-	mustExec(t, pool, "INSERT INTO pending_charge_sums (cluster_id, month, next_uid) VALUES ('east', $1, $2)", summedMay.From, max(firstUID, secondUID))
-	dropped, err := postgres.DropMonths(t.Context(), pool, postgres.ChargeMonths, "east", 31, summedMay.To.AddDate(1, 0, 0))
+	mustExec(t, pool, addChargesSQL, "east", summedMay.Start(), summedMay.Start().Add(9*time.Hour), 1, 1e6, false)
+	mustExec(t, pool, "INSERT INTO pending_charge_sums (cluster_id, month, next_uid) VALUES ('east', $1, $2)", summedMay.Start(), max(firstUID, secondUID))
+	dropped, err := postgres.DropMonths(t.Context(), pool, postgres.ChargeMonths, "east", 31, summedMay.End().AddDate(1, 0, 0))
 	if err != nil || slices.Contains(dropped, "subscription_charges_2026_05") {
 		t.Fatalf("DropMonths() = %q, %v; want May kept while its sums are pending", dropped, err)
 	}

@@ -19,11 +19,11 @@ import (
 type IdleMonth struct {
 	DB        DB
 	ClusterID string
-	Month     bill.Period
+	Month     bill.Month
 }
 
 func (m IdleMonth) args() pgx.NamedArgs {
-	return pgx.NamedArgs{"cluster_id": m.ClusterID, "from": m.Month.From, "to": m.Month.To, "meters": meter.Requestable()}
+	return pgx.NamedArgs{"cluster_id": m.ClusterID, "from": m.Month.Start(), "to": m.Month.End(), "meters": meter.Requestable()}
 }
 
 func (m IdleMonth) query(what, sql string, args pgx.NamedArgs) Query {
@@ -88,7 +88,7 @@ func (m IdleMonth) MonthlyPools(ctx context.Context) ([]idle.Pool, error) {
 func (m IdleMonth) StorePools(ctx context.Context, pools []idle.Pool) error {
 	for _, p := range pools {
 		_, err := m.DB.Exec(ctx, sqlFile("add_idle_pool"), pgx.StrictNamedArgs{
-			"cluster_id": m.ClusterID, "period": m.Month.From, "meter": string(p.Meter), "currency": p.Currency,
+			"cluster_id": m.ClusterID, "period": m.Month.Start(), "meter": string(p.Meter), "currency": p.Currency,
 			"idle_micros": int64(p.Idle), "measured": truncatedNumeric(p.Measured), "billed": truncatedNumeric(p.Billed),
 		})
 		if err != nil {

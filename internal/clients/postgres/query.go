@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
@@ -48,8 +49,8 @@ func exec(ctx context.Context, db DB, q Query) error {
 //
 // If T is a struct other than time.Time, every column is scanned into the exported field
 // of the same name, ignoring case and underscores. The column "a.b" selects the field B of
-// the field A. Other types take a single column. NULL becomes zero in a time.Time, a
-// *big.Rat, a *big.Int and a decimal.Decimal.
+// the field A. Other types take a single column. A bill.Month takes a timestamptz within
+// it. NULL becomes zero in a time.Time, a bill.Month, a *big.Rat, a *big.Int and a decimal.Decimal.
 func Each[T any](ctx context.Context, db DB, q Query, visit func(*T) error) error {
 	var row, zero T
 	return scanRows(ctx, db, q, func(c pgconn.FieldDescription) any { return target(&row, c) }, func() error {
@@ -147,6 +148,8 @@ func target(row any, c pgconn.FieldDescription) any {
 		if c.DataTypeOID == pgtype.TimestamptzOID {
 			return timeScanner{p}
 		}
+	case *bill.Month:
+		return monthScanner{p}
 	case **big.Rat:
 		return numericScanner(func(n *big.Rat) { *p = n })
 	case *decimal.Decimal:
@@ -162,6 +165,19 @@ func target(row any, c pgconn.FieldDescription) any {
 }
 
 var plainTypes = map[uint32]reflect.Type{pgtype.TextOID: reflect.TypeFor[*string](), pgtype.Int8OID: reflect.TypeFor[*int64]()}
+
+type monthScanner struct{ into *bill.Month }
+
+func (s monthScanner) ScanTimestamptz(t pgtype.Timestamptz) error {
+	if t.InfinityModifier != pgtype.Finite {
+		return fmt.Errorf("the month is %s", t.InfinityModifier)
+	}
+	*s.into = 0
+	if t.Valid {
+		*s.into = bill.MonthOf(t.Time)
+	}
+	return nil
+}
 
 type timeScanner struct{ into *time.Time }
 

@@ -16,7 +16,7 @@ import (
 // A Rerating is the request behind the adjustments of a re-rating.
 type Rerating struct {
 	ID, Reason, PricesJSON string
-	Month                  time.Time
+	Month                  bill.Month
 	Hours                  bill.Period
 	RootUID                string   // Empty for all Subscriptions.
 	Namespaces             []string // Not nil.
@@ -36,13 +36,13 @@ type ReratedQuantity struct {
 
 // AddRerating stores a re-rating after the month's earlier ones.
 func AddRerating(ctx context.Context, tx pgx.Tx, clusterID string, r Rerating, now time.Time) error {
-	earlier, err := One[int64](ctx, tx, NewQuery("count the re-ratings", "SELECT count(*) FROM reratings WHERE cluster_id = $1 AND period = $2", clusterID, r.Month))
+	earlier, err := One[int64](ctx, tx, NewQuery("count the re-ratings", "SELECT count(*) FROM reratings WHERE cluster_id = $1 AND period = $2", clusterID, r.Month.Start()))
 	if err != nil {
 		return err
 	}
 	err = insert(ctx, tx, "reratings", "cluster_id id period subscription_uid namespaces reason prices created_at position meters first_hour end_hour covered has_quantities",
 		[]any{
-			clusterID, r.ID, r.Month, binaryUID(r.RootUID), r.Namespaces, r.Reason, r.PricesJSON, now.Truncate(time.Second),
+			clusterID, r.ID, r.Month.Start(), binaryUID(r.RootUID), r.Namespaces, r.Reason, r.PricesJSON, now.Truncate(time.Second),
 			earlier + 1, r.Meters, r.Hours.From, r.Hours.To, r.Covered, len(r.Quantities) > 0,
 		})
 	if err != nil || len(r.Quantities) == 0 { // Most re-ratings need no privilege on the next table.

@@ -79,7 +79,7 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 		})
 		for _, l := range s.Lines {
 			lines = append(lines, append([]any{
-				clusterID, s.Serial, l.Position, bill.MonthNamed(l.Period).From, binaryUID(l.UID), optionalID(l.VersionID), l.Name, l.Offering,
+				clusterID, s.Serial, l.Position, l.Period.Start(), binaryUID(l.UID), optionalID(l.VersionID), l.Name, l.Offering,
 				string(l.Kind), nullable(l.Source()), nullable(l.AdjustmentID), int64(l.Exact), int64(l.Rounded), nullable(l.LineNamespace), nullable(l.TermID),
 			}, detailColumns(l.LineDetails)...))
 		}
@@ -149,8 +149,8 @@ func AddAdjustments(ctx context.Context, tx pgx.Tx, clusterID string, rows []sta
 	values := make([][]any, len(rows))
 	for i, a := range rows {
 		values[i] = []any{
-			clusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), optionalID(a.VersionID), nullable(a.Source()), bill.MonthNamed(a.Period).From,
-			bill.MonthNamed(a.BillingPeriod).From, a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
+			clusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), optionalID(a.VersionID), nullable(a.Source()), a.Period.Start(),
+			a.BillingPeriod.Start(), a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
 			nullable(a.AccountName), binaryUID(a.AccountUID), nullable(a.TermID), nil,
 		}
 		if a.Quantity.Sign() != 0 {

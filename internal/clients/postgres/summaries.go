@@ -41,6 +41,6 @@ type Summary struct {
 func Summaries(ctx context.Context, db DB, q SummaryQuery) iter.Seq2[Summary, error] {
 	return Stream[Summary](ctx, db, NewQuery("sum the charges", sqlFile("summaries"), pgx.StrictNamedArgs{
 		"cluster_id": q.ClusterID, "uid": q.SubscriptionUID,
-		"hour": q.Hour, "day": q.Hour.UTC().Day(), "month": bill.MonthOf(q.Hour).From,
+		"hour": q.Hour, "day": q.Hour.UTC().Day(), "month": bill.MonthOf(q.Hour).Start(),
 	}))
 }

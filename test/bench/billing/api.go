@@ -53,7 +53,7 @@ func apiDuration(ctx context.Context, f *fixture) (_ bench.Measurement, err erro
 			return bench.Measurement{}, err
 		}
 		start := time.Now()
-		got, err := api.Bill(ctx, queries.Query{Period: bill.MonthOf(monthStart)})
+		got, err := api.Bill(ctx, queries.Query{Period: bill.MonthOf(monthStart).Period()})
 		requests[i] = time.Since(start)
 		if err := cmp.Or(err, checkTotal(int64(got.Total["EUR"]), want)); err != nil {
 			return bench.Measurement{}, err

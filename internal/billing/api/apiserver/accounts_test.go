@@ -16,6 +16,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/api"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/aggregationtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -93,7 +94,7 @@ func (t tenants) testAccounts(db *billingtest.DB) {
 	must(t.T, t.cluster.Client.Create(t.Context(), namespace))
 	db.Exec(`INSERT INTO subscription_namespaces (cluster_id, namespace_uid, subscription_uid)
 		SELECT cluster_id, $1, uid FROM subscriptions WHERE namespace = 'acme-a'`, string(namespace.UID))
-	_, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: billingtest.Period("2027-01"), Now: billingtest.At("2027-02-03"), Allow: statements.Waivable})
+	_, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Now: billingtest.At("2027-02-03"), Allow: statements.Waivable})
 	must(t.T, err)
 
 	getAccount := func(name string) rbacv1.PolicyRule {

@@ -1,5 +1,5 @@
 -- Identifies each close with an open upload. The Subscription's uid differs between clusters that close at the same time.
-SELECT to_char(period AT TIME ZONE 'UTC', 'YYYY-MM') AS period,
+SELECT period,
        encode(sha256(convert_to(concat_ws(' ', to_char(closed_at AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US'),
            (SELECT subscription_uid
               FROM statement_lines

@@ -1,4 +1,4 @@
-SELECT to_char(d.period AT TIME ZONE 'UTC', 'YYYY-MM') AS period, d.channel, d.number, d.destination, d.state, d.attempts, d.resends,
+SELECT d.period, d.channel, d.number, d.destination, d.state, d.attempts, d.resends,
        d.failures, d.unconfirmed, d.attempted_at, d.delivered_at, d.error,
        coalesce(s.account, '') AS account, coalesce(s.account_uid::text, '') AS account_uid,
        coalesce(s.namespace, '') AS namespace, coalesce(s.namespace_uid::text, '') AS namespace_uid

@@ -55,7 +55,7 @@ func (p publisher) publishAccounts(ctx context.Context) error {
 	return nil
 }
 
-func (p publisher) applyAccounts(ctx context.Context, month bill.Period, summaries map[string]*report.AccountSummary) error {
+func (p publisher) applyAccounts(ctx context.Context, month bill.Month, summaries map[string]*report.AccountSummary) error {
 	listCtx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
 	var accounts v1alpha1.BillingAccountList
@@ -112,8 +112,8 @@ func collectorFields(s v1alpha1.BillingAccountStatus) v1alpha1.BillingAccountSta
 }
 
 // accountStatus returns the status to apply, and an event for each newly reached threshold.
-func accountStatus(a *v1alpha1.BillingAccount, s *report.AccountSummary, month bill.Period, now time.Time) (v1alpha1.BillingAccountStatus, []execution.Event) {
-	previous := bill.MonthOf(month.From.Add(-time.Hour))
+func accountStatus(a *v1alpha1.BillingAccount, s *report.AccountSummary, month bill.Month, now time.Time) (v1alpha1.BillingAccountStatus, []execution.Event) {
+	previous := month.Previous()
 	status := v1alpha1.BillingAccountStatus{MonthToDate: accountTotal(month, s.MonthToDate, true)}
 	if len(s.LastMonth) > 0 {
 		status.LastMonth = accountTotal(previous, s.LastMonth, !s.LastMonthClosed)
@@ -145,7 +145,7 @@ func accountStatus(a *v1alpha1.BillingAccount, s *report.AccountSummary, month b
 	return status, events
 }
 
-func accountTotal(month bill.Period, sums bill.Sums, provisional bool) *v1alpha1.AccountTotal {
+func accountTotal(month bill.Month, sums bill.Sums, provisional bool) *v1alpha1.AccountTotal {
 	total := &v1alpha1.AccountTotal{Period: month.String(), Total: map[string]string{}, Provisional: provisional}
 	for currency, amount := range sums {
 		total.Total[currency] = amount.Decimal()
@@ -177,7 +177,7 @@ func addAlerts(alerts *v1alpha1.BudgetAlerts, b *v1alpha1.AccountBudget, sums bi
 	return events
 }
 
-func accountBudget(b *v1alpha1.AccountBudget, s *report.AccountSummary, month bill.Period) metav1.Condition {
+func accountBudget(b *v1alpha1.AccountBudget, s *report.AccountSummary, month bill.Month) metav1.Condition {
 	reason := v1alpha1.ReasonWithinBudget
 	currency := string(b.Currency)
 	forecast := ""

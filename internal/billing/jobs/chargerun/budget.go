@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -43,7 +42,7 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 	}
 
 	month := bill.MonthOf(p.pinned.Hour)
-	previous := bill.MonthOf(month.From.Add(-time.Hour))
+	previous := month.Previous()
 	// A budget that the last hours of a month exceed is first seen in the next one.
 	unfinished := map[string]bill.Budget{}
 	for _, s := range subs {
@@ -73,13 +72,13 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 	return nil
 }
 
-func (p publisher) setBudget(s *subscriptionState, month bill.Period, check report.BudgetCheck) {
+func (p publisher) setBudget(s *subscriptionState, month bill.Month, check report.BudgetCheck) {
 	condition := v1alpha1.BudgetChecked(budgetReasons[check.State], budgetMessage(month, check))
 	s.budgetCondition = transitionOf(s.observed.budget).withTime(s.withGeneration(condition), p.db.now)
 	s.budgetOmitsAmounts = len(check.OtherCurrencies) > 0
 }
 
-func budgetMessage(month bill.Period, c report.BudgetCheck) string {
+func budgetMessage(month bill.Month, c report.BudgetCheck) string {
 	message := fmt.Sprintf("%s: cost %s, forecast %s and budget %s %s", month, c.Actual.Decimal(), c.Forecast.Decimal(), c.Amount.Decimal(), c.Currency)
 	if len(c.OtherCurrencies) > 0 {
 		message += "; amounts in " + strings.Join(c.OtherCurrencies, ", ") + " are not counted"

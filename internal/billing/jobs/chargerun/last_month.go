@@ -24,13 +24,12 @@ func (p publisher) loadLastMonth(ctx context.Context, subs []*subscriptionState)
 	if p.scope.kind != scopeAll {
 		return nil // These runs only finish deletions.
 	}
-	end, _ := charge.Month.Span(p.pinned.Hour)
-	month := bill.Period{From: end.AddDate(0, -1, 0), To: end}
-	period := month.From.Format("2006-01")
+	month := bill.MonthOf(p.pinned.Hour).Previous()
+	period := month.String()
 
 	var outdated []string
 	for _, s := range subs {
-		if s.calculator != nil && s.period.ActivatedAt.Before(end) && !s.hasFinalTotal(month, period) {
+		if s.calculator != nil && s.period.ActivatedAt.Before(month.End()) && !s.hasFinalTotal(month, period) {
 			outdated = append(outdated, s.uid)
 		}
 	}
@@ -51,10 +50,10 @@ func (p publisher) loadLastMonth(ctx context.Context, subs []*subscriptionState)
 }
 
 // hasFinalTotal reports whether only an adjustment can change the published total.
-func (s *subscriptionState) hasFinalTotal(month bill.Period, period string) bool {
+func (s *subscriptionState) hasFinalTotal(month bill.Month, period string) bool {
 	t := s.observed.lastMonth
 	return t != nil && t.Period == period && !t.Provisional && t.TotalMicros[bill.UnknownCurrency] == 0 &&
-		s.windows.Within(month.From, month.To).Count() == 0
+		s.windows.Within(month.Start(), month.End()).Count() == 0
 }
 
 // hasNewTotal reports whether status.lastMonth justifies a write on its own. A final
@@ -67,11 +66,11 @@ func (s *subscriptionState) hasNewTotal() bool {
 }
 
 // hasOpenHours reports whether hours of the month may still be charged after this run.
-func (s *subscriptionState) hasOpenHours(run charge.Run, month bill.Period) bool {
+func (s *subscriptionState) hasOpenHours(run charge.Run, month bill.Month) bool {
 	if s.windows.First.IsZero() { // It failed before the run read its progress.
-		return s.period.ActivatedAt.Before(month.To)
+		return s.period.ActivatedAt.Before(month.End())
 	}
-	due := s.windows.Within(month.From, month.To)
+	due := s.windows.Within(month.Start(), month.End())
 	return due.Count() > 0 && (s.incomplete() || !s.calculator.Final(run, due.End.Add(-hour.Length)))
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -35,7 +36,7 @@ func (s *scenario) closeMonth(db *store.Store, name string) {
 	s.Helper()
 	month := billingtest.Period(name)
 	_, err := statements.Close(s.Context(), db, statements.CloseRequest{
-		Month: month, Now: month.To, Allow: []string{statements.ReasonChargesNotFinal, statements.ReasonHoursMissing},
+		Month: month.Month(), Now: month.To, Allow: []string{statements.ReasonChargesNotFinal, statements.ReasonHoursMissing},
 	})
 	s.must(err)
 }
@@ -107,7 +108,7 @@ func TestRerateChargedMonth(t *testing.T) {
 	} {
 		result, err := statements.Rerate(t.Context(), db, statements.RerateRequest{
 			Booking: statements.Booking{ID: step.id, Reason: "Wrong rate", Now: at("2027-02-03T00:00:00Z")},
-			Month:   billingtest.Period("2027-01"), MaxAmount: s.settings.MaxAmount,
+			Month:   bill.MonthNamed("2027-01"), MaxAmount: s.settings.MaxAmount,
 			Prices: whatif.Prices{PriceBook: &pricing.Prices{Currency: "EUR", Rates: pricing.ParsedRates{pricing.FieldCPUHour: step.rate}}},
 		})
 		s.must(err)

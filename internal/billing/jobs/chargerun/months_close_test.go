@@ -33,12 +33,12 @@ func (p *play) closeNext() {
 	p.Helper()
 	month := bill.MonthOf(p.open)
 	// Idle cost is billed only if it arrives before the close after its month's.
-	p.collectIdle(func(hour time.Time) bool { return hour.Before(month.From) && !p.dice.oneIn(4) })
-	p.idlePending = slices.DeleteFunc(p.idlePending, month.From.After)
+	p.collectIdle(func(hour time.Time) bool { return hour.Before(month.Start()) && !p.dice.oneIn(4) })
+	p.idlePending = slices.DeleteFunc(p.idlePending, month.Start().After)
 
 	q := statements.CloseRequest{Month: month, Now: p.now, Issuer: "Platform", Allow: []string{statements.ReasonHoursMissing, statements.ReasonMixedCurrencies}}
 	complete := !slices.ContainsFunc(p.subs, func(s *playedSubscription) bool {
-		return s.Activated.Before(month.To) && (s.Final().Before(month.To) && !p.ended(s) || s.missing())
+		return s.Activated.Before(month.End()) && (s.Final().Before(month.End()) && !p.ended(s) || s.missing())
 	})
 	var estimate map[string]int64
 	if complete {
@@ -50,7 +50,7 @@ func (p *play) closeNext() {
 	}
 	closed, err := statements.Close(p.Context(), p.store, q)
 	p.must(err)
-	p.open, p.statements = month.To, append(p.statements, closed.Statements...)
+	p.open, p.statements = month.End(), append(p.statements, closed.Statements...)
 
 	p.checkStatements()
 	if complete {
@@ -64,7 +64,7 @@ func (p *play) closeNext() {
 		}
 	}
 	p.checkAudit(month)
-	p.checkExport(month.From)
+	p.checkExport(month.Start())
 }
 
 // ended reports whether all charges of s are final.
@@ -92,7 +92,7 @@ func (p *play) retain() {
 
 // dropped reports whether a month that is old enough for retention has no partition.
 func (p *play) dropped(table string, month time.Time) bool {
-	return !p.now.Before(bill.MonthOf(month).To.AddDate(0, 0, 31)) &&
+	return !p.now.Before(bill.MonthOf(month).End().AddDate(0, 0, 31)) &&
 		len(p.queryStrings("SELECT relname::text FROM pg_class WHERE relname = $1", table+month.Format("_2006_01"))) == 0
 }
 
@@ -125,9 +125,9 @@ func (p *play) checkStatements() {
 		issued[key] = true
 		for _, l := range s.Lines {
 			got[reference.Item{
-				Account: string(s.NamespaceUID), UID: l.UID, Month: l.Period, Meter: string(l.Meter), Currency: s.Currency, Idle: l.Kind == statement.Idle,
+				Account: string(s.NamespaceUID), UID: l.UID, Month: l.Period.String(), Meter: string(l.Meter), Currency: s.Currency, Idle: l.Kind == statement.Idle,
 			}] += int64(l.Exact)
-			if l.Kind == statement.Charge && l.Period != s.Period && s.Period == bill.MonthOf(p.open.Add(-time.Hour)).String() {
+			if l.Kind == statement.Charge && l.Period != s.Period && s.Period == bill.MonthOf(p.open.Add(-time.Hour)) {
 				p.counts["late charges"]++
 			}
 		}
@@ -204,11 +204,11 @@ func (p *play) checkRerating(result statements.BookingResult, before, after map[
 }
 
 // bill returns a month's bill by Subscription and currency.
-func (p *play) bill(month bill.Period, scope store.Scope) map[string]int64 {
+func (p *play) bill(month bill.Month, scope store.Scope) map[string]int64 {
 	p.Helper()
 	amounts := map[string]int64{}
 	p.must(p.store.Read(p.Context(), scope, func(s *store.Snapshot) error {
-		b, err := report.ReadBill(p.Context(), s, report.Query{Period: month})
+		b, err := report.ReadBill(p.Context(), s, report.Query{Period: month.Period()})
 		for _, item := range b.Items {
 			for currency, micros := range item.Own {
 				amounts[item.UID+" "+currency] += int64(micros)
@@ -221,10 +221,10 @@ func (p *play) bill(month bill.Period, scope store.Scope) map[string]int64 {
 
 // stated is bill for the statements of one account or, without one, of all. It omits late
 // charges, which a bill shows in their own month.
-func (p *play) stated(month bill.Period, account string) map[string]int64 {
+func (p *play) stated(month bill.Month, account string) map[string]int64 {
 	amounts := map[string]int64{}
 	for _, s := range p.statements {
-		if s.Period != month.String() || account != "" && account != string(s.NamespaceUID) {
+		if s.Period != month || account != "" && account != string(s.NamespaceUID) {
 			continue
 		}
 		for _, l := range s.Lines {
@@ -238,14 +238,14 @@ func (p *play) stated(month bill.Period, account string) map[string]int64 {
 
 // checkAudit runs verify on all statements, and on a month's charges. It would report those
 // as differences once their allocations are dropped.
-func (p *play) checkAudit(month bill.Period) {
+func (p *play) checkAudit(month bill.Month) {
 	p.Helper()
 	var out strings.Builder
 	settings := audit.Settings{Database: postgres.Config{DSN: p.db.DSN}, ClusterID: p.store.ClusterID, Aggregation: aggregation}
 	var charges audit.Result
-	if !p.dropped("provider_allocations", month.From) {
+	if !p.dropped("provider_allocations", month.Start()) {
 		var err error
-		charges, err = audit.Verify(p.Context(), settings, audit.Request{From: month.From, To: month.To}, &out)
+		charges, err = audit.Verify(p.Context(), settings, audit.Request{From: month.Start(), To: month.End()}, &out)
 		p.must(err)
 	}
 	issued, err := statements.Verify(p.Context(), p.store, audit.Request{})
@@ -260,11 +260,11 @@ func (p *play) checkExport(start time.Time) {
 	month, want, got := bill.MonthOf(start), map[string]int64{}, map[string]int64{}
 	needed := map[time.Time]bool{start: true} // The months whose charges the export reads.
 	for _, s := range p.statements {
-		if s.Period == month.String() {
+		if s.Period == month {
 			want[fmt.Sprintf("%s synthetic/%s/%s %s", s.Number, s.Namespace, s.NamespaceUID, s.Currency)] = int64(s.Rounded)
 			for _, l := range s.Lines {
 				if l.Kind == statement.Charge {
-					needed[bill.MonthNamed(l.Period).From] = true
+					needed[l.Period.Start()] = true
 				}
 			}
 		}

@@ -42,7 +42,7 @@ func (p *play) correct() {
 	for range 1 + d.IntN(2) {
 		switch d.IntN(9) {
 		case 0, 1:
-			p.reverseLatest(bill.MonthOf(hour).From)
+			p.reverseLatest(bill.MonthOf(hour).Start())
 		case 2:
 			p.reverseIdle(bill.MonthOf(hour))
 		default:
@@ -54,7 +54,7 @@ func (p *play) correct() {
 // randomRerating returns a re-rating that may be narrowed to hour and to s.
 func (p *play) randomRerating(hour time.Time, s *playedSubscription) *reference.Rerating {
 	d, month := p.dice, bill.MonthOf(hour)
-	r := &reference.Rerating{From: month.From, To: month.To}
+	r := &reference.Rerating{From: month.Start(), To: month.End()}
 	var named []string
 	kind := d.IntN(5)
 	if kind <= 2 {
@@ -76,8 +76,8 @@ func (p *play) randomRerating(hour time.Time, s *playedSubscription) *reference.
 		r.Meters = []string{pick(d, named), pick(d, named)}
 	}
 	if d.oneIn(3) {
-		r.From = slices.MaxFunc([]time.Time{month.From, hour.Add(-time.Duration(d.IntN(2)) * time.Hour)}, time.Time.Compare)
-		r.To = slices.MinFunc([]time.Time{month.To, hour.Add(time.Duration(1+d.IntN(2)) * time.Hour)}, time.Time.Compare)
+		r.From = slices.MaxFunc([]time.Time{month.Start(), hour.Add(-time.Duration(d.IntN(2)) * time.Hour)}, time.Time.Compare)
+		r.To = slices.MinFunc([]time.Time{month.End(), hour.Add(time.Duration(1+d.IntN(2)) * time.Hour)}, time.Time.Compare)
 	}
 	switch d.IntN(5) {
 	case 0:
@@ -130,24 +130,24 @@ func (p *play) rerate(r *reference.Rerating) {
 	}
 	p.must(err)
 
-	before := p.history.Owed(month.From).Amounts
+	before := p.history.Owed(month.Start()).Amounts
 	p.history.Rerate(r)
-	closed := month.From.Before(p.open)
-	p.checkRerating(result, before, p.history.Owed(month.From).Amounts, closed)
+	closed := month.Start().Before(p.open)
+	p.checkRerating(result, before, p.history.Owed(month.Start()).Amounts, closed)
 	if !result.Created {
 		p.history.Reverse(r)
 		p.note("rerate without effect")
 		return
 	}
 	for event, occurred := range map[string]bool{
-		"PriceBook": r.Book != nil, "Offering": r.Offerings != nil, "meters": r.Meters != nil, "hours": q.Hours != month,
-		"Subscription": r.UID != "", "namespace": r.Namespace != "", "open month": !closed, "closed month": closed, "again": len(p.reratings[month.From]) > 0,
+		"PriceBook": r.Book != nil, "Offering": r.Offerings != nil, "meters": r.Meters != nil, "hours": q.Hours != month.Period(),
+		"Subscription": r.UID != "", "namespace": r.Namespace != "", "open month": !closed, "closed month": closed, "again": len(p.reratings[month.Start()]) > 0,
 	} {
 		if occurred {
 			p.counts["rerate "+event]++
 		}
 	}
-	p.reratings[month.From] = append(p.reratings[month.From], bookedRerating{r, q.ID})
+	p.reratings[month.Start()] = append(p.reratings[month.Start()], bookedRerating{r, q.ID})
 }
 
 // lacksData reports whether the cause of a refusal exists.
@@ -174,18 +174,18 @@ func (p *play) reverseLatest(month time.Time) {
 	p.reratings[month] = booked[:len(booked)-1]
 }
 
-func (p *play) reverseIdle(month bill.Period) {
+func (p *play) reverseIdle(month bill.Month) {
 	p.Helper()
 	id := "idle:" + month.String()
-	if len(p.history.Owed(month.From).Shares) == 0 || !slices.ContainsFunc(p.statements, func(s statement.Statement) bool {
-		return slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return string(l.AdjustmentID) == id && l.Period == month.String() })
+	if len(p.history.Owed(month.Start()).Shares) == 0 || !slices.ContainsFunc(p.statements, func(s statement.Statement) bool {
+		return slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return string(l.AdjustmentID) == id && l.Period == month })
 	}) {
 		return
 	}
 	_, err := statements.Reverse(p.Context(), p.store, statements.ReverseRequest{Booking: p.booking(), Reverses: id})
 	p.note("idle reversal", id)
 	p.must(err)
-	p.history.Waived[month.From] = true
+	p.history.Waived[month.Start()] = true
 }
 
 // mistypeBook misplaces the decimal point of some rates, and may name another currency.
@@ -229,7 +229,7 @@ func (p *play) correctMistakes() {
 			right = append(right, o.right)
 		}
 	}
-	current := bill.MonthOf(p.now).From
+	current := bill.MonthOf(p.now).Start()
 	for _, month := range []time.Time{current.AddDate(0, -1, 0), current} {
 		p.note("mistyped Offering")
 		p.rerate(&reference.Rerating{Offerings: right, From: month, To: month.AddDate(0, 1, 0)})

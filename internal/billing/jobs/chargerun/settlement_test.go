@@ -102,7 +102,7 @@ func (d *lastDay) booking() statements.Booking {
 // rerate compares the adjustments, or the error, with want.
 func (d *lastDay) rerate(file string, q statements.RerateRequest, want string) {
 	d.Helper()
-	q.Booking, q.Month, q.Prices, q.MaxAmount = d.booking(), billingtest.Period("2027-01"), d.prices(file), 1e15
+	q.Booking, q.Month, q.Prices, q.MaxAmount = d.booking(), bill.MonthNamed("2027-01"), d.prices(file), 1e15
 	result, err := statements.Rerate(d.Context(), d.store, q)
 	rows := make([]string, len(result.Adjustments))
 	for i, a := range result.Adjustments {
@@ -129,14 +129,14 @@ func (d *lastDay) close(name, want string) {
 		return err
 	}))
 	closed, err := statements.Close(d.Context(), d.store, statements.CloseRequest{
-		Month: month, Now: month.To, Allow: []string{statements.ReasonChargesNotFinal, statements.ReasonHoursMissing},
+		Month: month.Month(), Now: month.To, Allow: []string{statements.ReasonChargesNotFinal, statements.ReasonHoursMissing},
 	})
 	d.must(err)
 	totals := make([]string, len(closed.Statements))
 	for i, s := range closed.Statements {
 		totals[i] = s.Namespace + " " + s.Total + " " + s.Currency
 		for _, l := range s.Lines {
-			if l.Period == name || l.AdjustmentID != "" { // A bill shows late charges in their own month.
+			if l.Period.String() == name || l.AdjustmentID != "" { // A bill shows late charges in their own month.
 				d.must(billed.Add(s.Currency, l.Exact))
 			}
 		}

@@ -74,12 +74,12 @@ func TestRecordedLeaksAgreeWithTheReport(t *testing.T) {
 	got := []string{strings.Join(recorded, ", ")}
 	db, now := store.Store{Pool: s.db.Pool, ClusterID: s.cluster, Aggregation: aggregation}, at("2026-04-01T14:00:00Z")
 	s.must(db.Read(s.Context(), store.Scope{}, func(snap *store.Snapshot) error {
-		r, err := unbilled.Build(s.Context(), snap, bill.MonthOf(now), now)
+		r, err := unbilled.Build(s.Context(), snap, bill.MonthOf(now).Period(), now)
 		s.must(err)
 		for _, i := range r.Items {
 			got = append(got, fmt.Sprint(i.Meter, " ", i.Reason, " ", i.Amount))
 		}
-		summary, err := unbilled.Summarize(s.Context(), snap, bill.MonthOf(now), now)
+		summary, err := unbilled.Summarize(s.Context(), snap, bill.MonthOf(now).Period(), now)
 		for _, f := range summary.Findings {
 			got = append(got, fmt.Sprint(f.Meter, " ", f.Amount, " ", len(f.Examples[0].Subscriptions)))
 		}

@@ -104,19 +104,19 @@ func TestWhatIfPredictsChargeRun(t *testing.T) {
 					prices.PriceBook.Rates[field] = money.Micros(rate)
 				}
 			}
-			closed, err := statements.Close(t.Context(), actual, statements.CloseRequest{Month: month, Now: month.To, Allow: statements.Waivable})
+			closed, err := statements.Close(t.Context(), actual, statements.CloseRequest{Month: month, Now: month.End(), Allow: statements.Waivable})
 			if err != nil || closed.Idle == nil || closed.Idle.Meters[0].Shared == 0 {
 				t.Fatalf("error %v, idle cost %+v", err, closed.Idle)
 			}
 			var want bill.Diff
 			var got whatif.Result
 			err = errors.Join(actual.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
-				want, err = report.Compare(month, month, func(p bill.Period) (report.GroupedBill, error) {
+				want, err = report.Compare(month.Period(), month.Period(), func(p bill.Period) (report.GroupedBill, error) {
 					return report.ReadGroupedBill(t.Context(), s, report.Query{Period: p, By: keys})
 				})
 				return err
 			}), charged.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) (err error) {
-				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: month, Prices: prices, By: keys})
+				got, err = whatif.Compute(t.Context(), s, whatif.Request{Period: month.Period(), Prices: prices, By: keys})
 				return err
 			}))
 			got.Warnings = slices.DeleteFunc(got.Warnings, func(w string) bool { return !strings.Contains(w, "not reproduce") }) // Random prices draw the others.

@@ -26,7 +26,7 @@ func TestWorkloadsAgreeWithExplanations(t *testing.T) {
 	ctx, begin := t.Context(), at("2026-03-04T20:00:00Z")
 	err := db.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		sum := func(q report.Query, by ...bill.Key) map[string]bill.Sums {
-			q.Period, q.By = bill.MonthOf(begin), by
+			q.Period, q.By = bill.MonthOf(begin).Period(), by
 			b, err := report.ReadGroupedBill(ctx, s, q)
 			if err != nil {
 				t.Fatal(err)

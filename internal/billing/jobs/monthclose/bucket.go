@@ -76,7 +76,7 @@ func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
 				return put(ctx, r.timeout(), pdfType, bytes.NewReader(file), int64(len(file)))
 			}, err
 		}
-		file, err := r.spoolExport(ctx, q, bill.MonthNamed(d.Period))
+		file, err := r.spoolExport(ctx, q, d.Period)
 		return func(ctx context.Context) error {
 			defer file.Close()
 			return put(ctx, exportTimeout, exportTypes[q.Format], file, file.Size())
@@ -97,7 +97,7 @@ func (r *run) bucket() (*s3.Bucket, error) {
 
 // spoolExport writes the export to a temporary file, so that a slow upload holds no transaction
 // and an incomplete export is never uploaded.
-func (r *run) spoolExport(ctx context.Context, q export.Request, month bill.Period) (*spool.File, error) {
+func (r *run) spoolExport(ctx context.Context, q export.Request, month bill.Month) (*spool.File, error) {
 	file, err := spool.New(spoolBuffer)
 	if err != nil {
 		return nil, err

@@ -20,8 +20,8 @@ const ReasonCloseMissing = "CloseMissing"
 
 // progress is how far the months are closed.
 type progress struct {
-	lastClosed bill.Period // Zero if none is.
-	next       bill.Period
+	lastClosed bill.Month // Zero if none is.
+	next       bill.Month
 	replaced   bool           // Another CostJob ran before this one.
 	blockers   []bill.Blocker // Of next.
 	err        error          // Of closing next.
@@ -39,15 +39,15 @@ func (r *run) start(ctx context.Context) (*progress, error) {
 	if p.next, p.replaced, err = r.queue.Start(ctx, string(r.CostJob.UID), monthOf(r.spec.FirstMonth), p.lastClosed, r.Started); err != nil {
 		return nil, err
 	}
-	if p.lastClosed.To.After(p.next.From) {
-		p.next = bill.MonthOf(p.lastClosed.To)
+	if p.lastClosed >= p.next {
+		p.next = p.lastClosed.Next()
 	}
 	return p, nil
 }
 
 // closeDue closes months in order, until one is not due or has blockers.
 func (r *run) closeDue(ctx context.Context, p *progress) error {
-	if s := r.CostJob.Status.MonthClose; s != nil && monthOf(s.LastClosed).To.After(p.lastClosed.To) {
+	if s := r.CostJob.Status.MonthClose; s != nil && monthOf(s.LastClosed) > p.lastClosed {
 		p.lastClosed = monthOf(s.LastClosed)
 		p.blockers = []bill.Blocker{{
 			Reason: ReasonCloseMissing, Subject: string(s.LastClosed),
@@ -55,7 +55,7 @@ func (r *run) closeDue(ctx context.Context, p *progress) error {
 		}}
 		return nil
 	}
-	for ; !r.Started.Before(p.next.To.Add(grace(r.spec))); p.next = bill.MonthOf(p.next.To) {
+	for ; !r.Started.Before(p.next.End().Add(grace(r.spec))); p.next = p.next.Next() {
 		err := r.closeNext(ctx, p)
 		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
 			p.blockers = unattended(refusal.Blockers)
@@ -75,19 +75,19 @@ func (r *run) closeNext(ctx context.Context, p *progress) error {
 		return err
 	}
 	q := request(r.spec, p.next, r.Started)
-	if q.Duplicates, err = audit.DuplicateLedgers(ctx, s, audit.Request{From: q.Month.From, To: q.Month.To}); err != nil {
+	if q.Duplicates, err = audit.DuplicateLedgers(ctx, s, audit.Request{From: q.Month.Start(), To: q.Month.End()}); err != nil {
 		return err
 	}
 	// A close covers all earlier months. A new installation leaves them open for a backfill or a
 	// restore until there is something to bill.
-	if q.DryRun = p.lastClosed.To.IsZero(); q.DryRun {
+	if q.DryRun = p.lastClosed.IsZero(); q.DryRun {
 		if preview, err := statements.Close(ctx, r.billing, q); err != nil || len(preview.Statements) == 0 {
 			return err
 		}
 		q.DryRun = false
 	}
 	// A restore of the cluster creates the CostJob again, possibly without its status.
-	if p.replaced && !r.CostJob.CreationTimestamp.Time.Before(q.Month.To.Add(q.Grace)) {
+	if p.replaced && !r.CostJob.CreationTimestamp.Time.Before(q.Month.End().Add(q.Grace)) {
 		return bill.Refuse(bill.Blocker{
 			Reason: ReasonCloseMissing, Subject: q.Month.String(),
 			Message: "This month was due before this CostJob replaced another, which may have closed it. " +

@@ -11,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -79,7 +80,7 @@ func TestClosedMonthsAreNotDeliveredUnasked(t *testing.T) {
 	f.run()
 	f.wantMail(servers.mail())
 
-	_, err := f.queue.Resend(t.Context(), deliveries.Filter{Month: period("2026-12"), Channel: delivery.Mail})
+	_, err := f.queue.Resend(t.Context(), deliveries.Filter{Month: bill.MonthNamed("2026-12"), Channel: delivery.Mail})
 	f.must(err)
 	f.run()
 	f.wantMail(servers.mail(), "a@a.example INV-000001.pdf")
@@ -134,7 +135,7 @@ func TestRestoredCostJobDoesNotCloseAgain(t *testing.T) {
 }
 
 func TestCommandQuotesText(t *testing.T) {
-	got := command(statements.CloseRequest{Month: period("2027-01"), Issuer: "L'équipe $HOME"})
+	got := command(statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Issuer: "L'équipe $HOME"})
 	if want := `kubectl finops close --database --period 2027-01 --grace 0s --issuer='L'\''équipe $HOME'`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

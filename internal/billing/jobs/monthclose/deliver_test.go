@@ -18,6 +18,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -65,7 +66,7 @@ func TestFailuresAreIndependent(t *testing.T) {
 	f.address(a, "new@a.example")
 	f.run()
 	f.wantMail(servers.mail())
-	_, err = f.queue.Resend(t.Context(), deliveries.Filter{Month: period("2027-01"), Channel: delivery.Mail, Destination: "ok@a.example"})
+	_, err = f.queue.Resend(t.Context(), deliveries.Filter{Month: bill.MonthNamed("2027-01"), Channel: delivery.Mail, Destination: "ok@a.example"})
 	f.must(err)
 	_, err = f.queue.Resend(t.Context(), deliveries.Filter{Number: "INV-000003"})
 	f.must(err)
@@ -222,7 +223,7 @@ func (f *fixture) wantOccupied() {
 	other.run()
 	other.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 2", "another installation")
 
-	_, err := f.queue.Resend(f.t.Context(), deliveries.Filter{Month: period("2027-01"), Channel: delivery.S3})
+	_, err := f.queue.Resend(f.t.Context(), deliveries.Filter{Month: bill.MonthNamed("2027-01"), Channel: delivery.S3})
 	f.must(err)
 	f.run()
 	f.wantDeliveries(deliveries.Filter{Channel: delivery.S3, Open: true})

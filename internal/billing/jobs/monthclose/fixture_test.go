@@ -35,6 +35,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -112,7 +113,7 @@ func (f *fixture) address(a billingtest.Account, email ...string) billingtest.Ac
 
 func (f *fixture) closeByHand(month string, allow ...string) {
 	f.t.Helper()
-	_, err := statements.Close(f.t.Context(), f.Store, statements.CloseRequest{Month: period(month), Now: f.now, Issuer: "Person", NumberPrefix: "INV", Allow: allow})
+	_, err := statements.Close(f.t.Context(), f.Store, statements.CloseRequest{Month: bill.MonthNamed(month), Now: f.now, Issuer: "Person", NumberPrefix: "INV", Allow: allow})
 	f.must(err)
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/smtp"
-	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -116,7 +115,7 @@ func (r *run) renderPDF(ctx context.Context, number string) (statement.Statement
 }
 
 func monthName(s statement.Statement) string {
-	return bill.MonthNamed(s.Period).From.Format("January 2006")
+	return s.Period.Start().Format("January 2006")
 }
 
 func mailText(s statement.Statement) string {

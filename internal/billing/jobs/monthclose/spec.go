@@ -64,7 +64,7 @@ func Validate(spec *v1alpha1.MonthClose) error {
 }
 
 // request never sets Allow or AssumeCurrency: only a person may override a blocker.
-func request(spec *v1alpha1.MonthClose, month bill.Period, now time.Time) statements.CloseRequest {
+func request(spec *v1alpha1.MonthClose, month bill.Month, now time.Time) statements.CloseRequest {
 	return statements.CloseRequest{
 		Month: month, Now: now, Grace: grace(spec), Issuer: string(spec.Issuer.Name), NumberPrefix: spec.NumberPrefix,
 		IssuerDetails: statement.IssuerDetails{Address: texts(spec.Issuer.Address), Email: string(spec.Issuer.Email), TaxID: string(spec.Issuer.TaxID)},
@@ -104,9 +104,9 @@ func Due(j *v1alpha1.CostJob, created time.Time) time.Time {
 	if j.Status.MonthClose != nil {
 		next = cmp.Or(j.Status.MonthClose.NextMonth, next)
 	}
-	end := bill.MonthOf(created).From
+	end := bill.MonthOf(created).Start()
 	if next != "" {
-		end = monthOf(next).To
+		end = monthOf(next).End()
 	}
 	if due := end.Add(grace(j.Spec.MonthClose)); due.After(created) {
 		return due
@@ -115,10 +115,7 @@ func Due(j *v1alpha1.CostJob, created time.Time) time.Time {
 }
 
 // monthOf returns the zero Period for an unset month.
-func monthOf(m v1alpha1.Month) bill.Period {
-	if m == "" {
-		return bill.Period{}
-	}
+func monthOf(m v1alpha1.Month) bill.Month {
 	return bill.MonthNamed(string(m))
 }
 

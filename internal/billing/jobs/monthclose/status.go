@@ -32,7 +32,7 @@ const maxListed = 3
 func (r *run) reportClose(ctx context.Context, p *progress) error {
 	closed := metav1.Condition{
 		Type: v1alpha1.TypeMonthClosed, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoMonthDue,
-		Message: fmt.Sprintf("%s is due at %s", p.next, p.next.To.Add(grace(r.spec)).Format(time.RFC3339)),
+		Message: fmt.Sprintf("%s is due at %s", p.next, p.next.End().Add(grace(r.spec)).Format(time.RFC3339)),
 	}
 	blockers, lines := summarize(p.blockers)
 	switch {
@@ -52,7 +52,7 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 		j.Report(closed)
 		s.NextMonth = v1alpha1.Month(p.next.String())
 		s.Blockers = blockers
-		if !p.lastClosed.To.IsZero() {
+		if !p.lastClosed.IsZero() {
 			s.LastClosed = v1alpha1.Month(p.lastClosed.String())
 		}
 		if err != nil {
@@ -71,7 +71,7 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 }
 
 // warnings summarizes those that are stored with a close, which includes what a person allowed.
-func (r *run) warnings(ctx context.Context, month bill.Period) (counts map[string]int32, lines []string, err error) {
+func (r *run) warnings(ctx context.Context, month bill.Month) (counts map[string]int32, lines []string, err error) {
 	err = r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error {
 		stored, err := statements.Warnings(ctx, snap, month)
 		counts, lines = summarize(stored)
@@ -168,7 +168,7 @@ func describeFailures(failed []delivery.Delivery) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "failed deliveries: %d; %s", len(failed), listHint)
 	for _, d := range failed[:min(len(failed), maxListed)] {
-		fmt.Fprintf(&text, "\n%s to %s: %s", cmp.Or(d.Number, "the export of "+d.Period), cmp.Or(d.Destination, string(d.Channel)), d.Error)
+		fmt.Fprintf(&text, "\n%s to %s: %s", cmp.Or(d.Number, "the export of "+d.Period.String()), cmp.Or(d.Destination, string(d.Channel)), d.Error)
 	}
 	return text.String()
 }

@@ -1,7 +1,7 @@
 -- The caller appends a condition. Ids are unique per cluster, so the namespace scope does not apply.
 SELECT a.id, a.kind, coalesce(a.subscription_uid::text, '') AS uid, coalesce(v.namespace, '') AS namespace, coalesce(v.name, '') AS name,
        coalesce(split_part(a.meter, '/', 1), '') AS meter, coalesce(substring(a.meter FROM '/(.*)'), '') AS class,
-       to_char(a.period, 'YYYY-MM') AS period, to_char(a.billing_period, 'YYYY-MM') AS billing_period, a.currency,
+       a.period, a.billing_period, a.currency,
        a.amount_micros AS amount, a.reason, coalesce(a.reverses, '') AS reverses, a.created_at AT TIME ZONE 'UTC' AS created_at,
        a.database_role, coalesce(a.subscription_version_id, 0) AS version_id, a.quantity, coalesce(a.term_id, '') AS term_id,
        coalesce(a.account, '') AS account_name, coalesce(a.account_uid::text, '') AS account_uid

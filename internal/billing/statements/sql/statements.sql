@@ -1,4 +1,4 @@
-SELECT s.serial, s.number, to_char(s.period, 'YYYY-MM') AS period, p.closed_at, p.issuer, s.namespace,
+SELECT s.serial, s.number, s.period, p.closed_at, p.issuer, s.namespace,
        coalesce(s.namespace_uid::text, '') AS namespace_uid, s.currency, s.exact_micros AS exact, s.total_micros AS rounded,
        s.minor_digits AS digits, coalesce(s.account, '') AS account_name, coalesce(s.account_uid::text, '') AS account_uid, s.bill_to,
        coalesce(p.issuer_details, '{}') AS issuer_details, coalesce(s.details, '{}') AS details,

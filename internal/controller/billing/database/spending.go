@@ -38,7 +38,7 @@ type SpendingWatcher struct {
 }
 
 type spendingSnapshot struct {
-	month   bill.Period
+	month   bill.Month
 	metrics []prometheus.Metric // Nil if the read has failed or not finished.
 	due     time.Time           // When to read again.
 }
@@ -78,7 +78,7 @@ func (w *SpendingWatcher) Start(ctx context.Context) error {
 func (w *SpendingWatcher) refresh(ctx context.Context) error {
 	start := w.clock.Now()
 	month := bill.MonthOf(start)
-	if last := w.latest.Load(); last != nil && start.Before(last.due) && last.month.From.Equal(month.From) {
+	if last := w.latest.Load(); last != nil && start.Before(last.due) && last.month == month {
 		return nil
 	}
 	metrics, err := w.read(ctx, month)
@@ -87,7 +87,7 @@ func (w *SpendingWatcher) refresh(ctx context.Context) error {
 	return err
 }
 
-func (w *SpendingWatcher) read(ctx context.Context, month bill.Period) ([]prometheus.Metric, error) {
+func (w *SpendingWatcher) read(ctx context.Context, month bill.Month) ([]prometheus.Metric, error) {
 	pool, err := w.connection.Pool()
 	if err != nil {
 		return nil, err
@@ -120,7 +120,7 @@ func (w *SpendingWatcher) Collect(out chan<- prometheus.Metric) {
 	if latest == nil {
 		return
 	}
-	if latest.metrics == nil || !w.clock.Now().Before(latest.month.To) {
+	if latest.metrics == nil || !w.clock.Now().Before(latest.month.End()) {
 		out <- prometheus.MustNewConstMetric(spendingAvailable, prometheus.GaugeValue, 0)
 		return
 	}

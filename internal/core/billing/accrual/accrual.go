@@ -40,13 +40,13 @@ func NewView(p bill.Period, byDay bool, now time.Time) View {
 func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
 	month := bill.MonthOf(e.Time)
 	amount := e.Amount
-	hours := bill.Micros(earlier(month.To, v.end).Sub(month.From) / hour.Length)
+	hours := bill.Micros(earlier(month.End(), v.end).Sub(month.Start()) / hour.Length)
 	until := func(t time.Time) bill.Micros { // Divides first, so that it cannot overflow.
-		passed := bill.Micros(t.Sub(month.From) / hour.Length)
+		passed := bill.Micros(t.Sub(month.Start()) / hour.Length)
 		return amount/hours*passed + amount%hours*passed/hours
 	}
-	for _, span := range v.after(month.From) {
-		if !span.From.Before(month.To) {
+	for _, span := range v.after(month.Start()) {
+		if !span.From.Before(month.End()) {
 			break
 		}
 		e.Time = span.From
@@ -62,9 +62,9 @@ func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
 }
 
 // Begun returns the part of a month's amount that falls on the hours that have begun.
-func (v View) Begun(amount bill.Micros, month bill.Period) bill.Micros {
-	hours := bill.Micros(month.To.Sub(month.From) / hour.Length)
-	begun := bill.Micros(later(month.From, earlier(month.To, v.end)).Sub(month.From) / hour.Length)
+func (v View) Begun(amount bill.Micros, month bill.Month) bill.Micros {
+	hours := bill.Micros(month.End().Sub(month.Start()) / hour.Length)
+	begun := bill.Micros(later(month.Start(), earlier(month.End(), v.end)).Sub(month.Start()) / hour.Length)
 	return amount/hours*begun + amount%hours*begun/hours
 }
 
@@ -165,18 +165,18 @@ func (v View) Accrue(f *Fee, visit Visitor) error {
 // what has accrued of the periods that the month bills: plus the part of the period in progress,
 // minus what was charged in advance. They do not depend on the view's period, and are zero once
 // the month is charged. It can return money.ErrOverflow.
-func (v View) Unsettled(f *Fee, month bill.Period) (bill.Sums, error) {
+func (v View) Unsettled(f *Fee, month bill.Month) (bill.Sums, error) {
 	var sums bill.Sums
-	if !month.From.Before(earlier(v.end, f.ChargedEnd)) {
+	if !month.Start().Before(earlier(v.end, f.ChargedEnd)) {
 		return sums, nil
 	}
 	fee := f.Terms.Apply(f.Active)
-	now := earlier(month.To, v.end)
+	now := earlier(month.End(), v.end)
 	b, err := v.balance(f, fee, now)
-	if err == nil && b.amount != 0 && !b.due.After(month.To) {
+	if err == nil && b.amount != 0 && !b.due.After(month.End()) {
 		err = sums.Add(b.currency, b.amount)
 	}
-	if end := earlier(month.To, f.ChargedEnd); err == nil && now.Before(end) {
+	if end := earlier(month.End(), f.ChargedEnd); err == nil && now.Before(end) {
 		advance, err := fee.Amount(now, end)
 		if err != nil || advance == 0 {
 			return sums, err

@@ -105,7 +105,7 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 	if slices.Contains(g.keys, ByDay) {
 		c.day = int32(e.Time.Unix() / secondsPerDay) //nolint:gosec // Years have four digits.
 	} else if slices.Contains(g.keys, ByMonth) {
-		c.day = int32(MonthOf(e.Time).From.Unix() / secondsPerDay) //nolint:gosec // As above.
+		c.day = int32(MonthOf(e.Time).Start().Unix() / secondsPerDay) //nolint:gosec // As above.
 	}
 	if ByOrigin(g.keys) {
 		c.origin = g.origin(e.Origin)
@@ -249,7 +249,7 @@ func (g *Grouping) compare(a, b cell) int {
 	})
 }
 
-func monthOfDay(day int32) time.Time { return MonthOf(time.Unix(int64(day)*secondsPerDay, 0)).From }
+func monthOfDay(day int32) time.Time { return MonthOf(time.Unix(int64(day)*secondsPerDay, 0)).Start() }
 
 // compareBy returns the first non-zero result of compare.
 func compareBy(keys []Key, compare func(Key) int) int {

@@ -108,8 +108,8 @@ type Entry struct {
 	// BillingAccount's, and TermID for a discount or a prepaid credit.
 	Kind, AccountUID, TermID string
 
-	Concerns string // The month of an adjustment or an estimate, such as 2027-01.
-	Idle     bool   // It is a booked share of idle cost.
+	Concerns Month // The month of an adjustment or an estimate.
+	Idle     bool  // It is a booked share of idle cost.
 
 	Origin Origin // Set if the keys need it; see [ByOrigin].
 }

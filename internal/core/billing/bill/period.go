@@ -23,28 +23,15 @@ type Period struct {
 	To   time.Time `json:"to"`
 }
 
-// MonthOf returns the UTC month that contains t.
-func MonthOf(t time.Time) Period {
-	year, month, _ := t.UTC().Date()
-	from := time.Date(year, month, 1, 0, 0, 0, 0, time.UTC)
-	return Period{From: from, To: from.AddDate(0, 1, 0)}
-}
-
-// MonthNamed reverses [Period.String] for a month. The name must be valid.
-func MonthNamed(name string) Period {
-	start, _ := time.Parse("2006-01", name)
-	return MonthOf(start)
-}
-
 // ParsePeriod parses 2027-01, 2027-01-15, 2027-01-15T09, or this-month or last-month,
 // which are relative to now. It returns an *InputError for anything else.
 func ParsePeriod(text string, now time.Time) (Period, error) {
 	trimmed := strings.TrimSpace(text)
 	switch strings.ToLower(trimmed) {
 	case ThisMonth:
-		return MonthOf(now), nil
+		return MonthOf(now).Period(), nil
 	case LastMonth:
-		return MonthOf(MonthOf(now).From.Add(-time.Hour)), nil
+		return MonthOf(now).Previous().Period(), nil
 	}
 	for layout, length := range map[string]time.Duration{monthLayout: 0, time.DateOnly: 24 * time.Hour, hourLayout: time.Hour} {
 		t, err := time.Parse(layout, trimmed)
@@ -52,21 +39,12 @@ func ParsePeriod(text string, now time.Time) (Period, error) {
 		case err != nil || t.Year() < 1970 || t.Year() > 9998: // The end must have a four-digit year too.
 			continue
 		case layout == monthLayout:
-			return MonthOf(t), nil
+			return MonthOf(t).Period(), nil
 		default:
 			return Period{From: t, To: t.Add(length)}, nil
 		}
 	}
 	return Period{}, Invalidf("invalid period %q: use a UTC month (2027-01), day (2027-01-15) or hour (2027-01-15T09), this-month or last-month", text)
-}
-
-// ParseMonth is ParsePeriod for whole months only.
-func ParseMonth(text string, now time.Time) (Period, error) {
-	p, err := ParsePeriod(text, now)
-	if err != nil || !p.IsMonth() {
-		return Period{}, Invalidf("invalid month %q: use a UTC month such as 2027-01, this-month or last-month", text)
-	}
-	return p, nil
 }
 
 // ParseRange is ParsePeriod that also accepts FIRST..LAST, which includes both periods.
@@ -99,7 +77,7 @@ func (p Period) Range() string {
 func (p Period) Split(byDay bool) []Period {
 	var parts []Period
 	for p.From.Before(p.To) {
-		end := MonthOf(p.From).To
+		end := p.Month().End()
 		if byDay {
 			end = p.From.Truncate(day).Add(day)
 		}
@@ -147,9 +125,15 @@ func SameDays(a, b Period, now time.Time) (Period, Period) {
 
 // IsMonth reports whether p is exactly one calendar month.
 func (p Period) IsMonth() bool {
-	month := MonthOf(p.From)
-	return p.From.Equal(month.From) && p.To.Equal(month.To)
+	month := p.Month()
+	return p.From.Equal(month.Start()) && p.To.Equal(month.End())
 }
+
+// Month returns the month in which p starts.
+func (p Period) Month() Month { return MonthOf(p.From) }
+
+// LastMonth returns the month of the last hour of p.
+func (p Period) LastMonth() Month { return MonthOf(p.To.Add(-time.Nanosecond)) }
 
 // String returns the form that ParsePeriod reads, or both ends of any other range.
 func (p Period) String() string {

@@ -15,7 +15,7 @@ func TestSameDays(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			now, _ := time.Parse(hourLayout, tc.now)
-			before, after := SameDays(MonthNamed("2027-02"), MonthNamed("2027-03"), now)
+			before, after := SameDays(MonthNamed("2027-02").Period(), MonthNamed("2027-03").Period(), now)
 			if got := before.Range() + " " + after.Range(); got != tc.want {
 				t.Errorf("%s\ngot %s, want %s", tc.reason, got, tc.want)
 			}
@@ -34,7 +34,7 @@ func TestWithinAndIncluding(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			february := MonthNamed("2027-02")
+			february := MonthNamed("2027-02").Period()
 			other, err := ParseRange(tc.other, february.From)
 			if err != nil {
 				t.Fatal(err)

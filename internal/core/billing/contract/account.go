@@ -5,6 +5,7 @@ package contract
 
 import (
 	"cmp"
+	"math"
 	"math/big"
 	"slices"
 	"time"
@@ -32,19 +33,22 @@ type Account struct {
 	Budget    *Budget           `json:"budget,omitempty"`
 }
 
-// Months is a range of months such as 2027-01 that includes both ends. An empty end is open.
+// Months is a range of months that includes both ends. A zero end is open.
 type Months struct {
-	From  string `json:"from,omitempty"`
-	Until string `json:"until,omitempty"`
+	From  bill.Month `json:"from,omitempty"`
+	Until bill.Month `json:"until,omitempty"`
 }
 
 // Contains reports whether a month is in the range.
-func (m Months) Contains(month bill.Period) bool {
-	return m.From <= month.String() && !m.EndsBefore(month)
+func (m Months) Contains(month bill.Month) bool {
+	return m.From <= month && !m.EndsBefore(month)
 }
 
 // EndsBefore reports whether the range is over when a month starts.
-func (m Months) EndsBefore(month bill.Period) bool { return m.Until != "" && m.Until < month.String() }
+func (m Months) EndsBefore(month bill.Month) bool { return m.last() < month }
+
+// last returns the last month, or one after all others if the range has no end.
+func (m Months) last() bill.Month { return cmp.Or(m.Until, math.MaxInt32) }
 
 // Meters limit a discount or a credit. Without any, it applies to all amounts, including
 // those that have no meter.
@@ -90,14 +94,13 @@ type Budget struct {
 
 // During returns the account with only the terms that apply to a month, and its credits in
 // the order in which they are drawn.
-func (a *Account) During(month bill.Period) Account {
+func (a *Account) During(month bill.Month) Account {
 	in := *a
 	in.Budget = nil
 	in.Discounts = slices.DeleteFunc(slices.Clone(a.Discounts), func(d Discount) bool { return !d.Contains(month) })
 	in.Credits = slices.DeleteFunc(slices.Clone(a.Credits), func(c Credit) bool { return !c.Contains(month) })
-	const never = "never" // Sorts after every month.
 	slices.SortFunc(in.Credits, func(x, y Credit) int {
-		return cmp.Or(cmp.Compare(cmp.Or(x.Until, never), cmp.Or(y.Until, never)), cmp.Compare(x.ID, y.ID))
+		return cmp.Or(cmp.Compare(x.last(), y.last()), cmp.Compare(x.ID, y.ID))
 	})
 	if a.Minimum != nil && !a.Minimum.Contains(month) {
 		in.Minimum = nil
@@ -119,12 +122,12 @@ func (a *Account) Discount(source meter.Name) *Discount {
 }
 
 // ExistedAtEndOf reports whether the account existed when a month ended.
-func (a *Account) ExistedAtEndOf(month bill.Period) bool {
-	return a.CreatedAt.Before(month.To) && (a.DeletedAt.IsZero() || !a.DeletedAt.Before(month.To))
+func (a *Account) ExistedAtEndOf(month bill.Month) bool {
+	return a.CreatedAt.Before(month.End()) && (a.DeletedAt.IsZero() || !a.DeletedAt.Before(month.End()))
 }
 
 // OwesMinimum reports whether the minimum is due for a month in which the account has no charges.
-func (a *Account) OwesMinimum(month bill.Period) bool {
+func (a *Account) OwesMinimum(month bill.Month) bool {
 	return a.Minimum != nil && a.Minimum.Contains(month) && a.ExistedAtEndOf(month)
 }
 

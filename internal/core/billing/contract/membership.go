@@ -103,12 +103,12 @@ func (x Index) selecting(labels map[string]string) []*Account {
 //  2. the newest deleted one that selects them and lasted until the month or the Subscription ended;
 //  3. the others that select them;
 //  4. those that select the latest labels.
-func (x Index) Accounts(c Candidate, month bill.Period) []*Account {
+func (x Index) Accounts(c Candidate, month bill.Month) []*Account {
 	ended := !c.DeactivatedAt.IsZero()
 	var current, departed, later []*Account
 	for _, a := range x.selecting(c.InMonth) {
 		switch before := !ended || a.CreatedAt.Before(c.DeactivatedAt); {
-		case a.DeletedAt.IsZero() && before && a.CreatedAt.Before(month.To):
+		case a.DeletedAt.IsZero() && before && a.CreatedAt.Before(month.End()):
 			current = append(current, a)
 		case a.DeletedAt.IsZero():
 			later = append(later, a)

@@ -4,6 +4,8 @@ package delivery
 import (
 	"slices"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // A Channel is a way to deliver.
@@ -32,9 +34,9 @@ func (s State) Open() bool { return s == Pending || s == Failed }
 
 // An Item is a statement, or a month's export, in one channel.
 type Item struct {
-	Period  string  `json:"period"` // Such as 2027-01.
-	Channel Channel `json:"channel"`
-	Number  string  `json:"number"` // Empty for the export.
+	Period  bill.Month `json:"period"`
+	Channel Channel    `json:"channel"`
+	Number  string     `json:"number"` // Empty for the export.
 }
 
 // A Delivery is an item for one destination.

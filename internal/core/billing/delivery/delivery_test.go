@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 func TestRoute(t *testing.T) {
@@ -45,7 +47,7 @@ func TestRoute(t *testing.T) {
 }
 
 func TestKey(t *testing.T) {
-	statement, export := Item{Period: "2027-01", Number: "1"}, Item{Period: "2027-01"}
+	statement, export := Item{Period: bill.MonthNamed("2027-01"), Number: "1"}, Item{Period: bill.MonthNamed("2027-01")}
 	for want, got := range map[string]string{
 		"eu.1/2027-01/focus.csv":                        Key("", "eu.1", export, "focus.csv"),
 		"a/b/eu/2027-01/statements/INV-1.pdf":           Key("a/b", "eu", statement, "INV-1.pdf"),

@@ -12,7 +12,7 @@ func Key(prefix, clusterID string, item Item, file string) string {
 	if prefix != "" && !strings.HasSuffix(prefix, "/") {
 		prefix += "/"
 	}
-	folder := prefix + escape(clusterID) + "/" + item.Period
+	folder := prefix + escape(clusterID) + "/" + item.Period.String()
 	if item.Number != "" {
 		folder += "/statements"
 	}

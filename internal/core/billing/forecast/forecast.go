@@ -63,8 +63,8 @@ func (s Subscription) sampleFrom(earliest time.Time) (bill.Period, bool) {
 
 // Project returns the expected entries of the month after FinalEnd, one per meter and
 // currency or, with byDay, also per day. Idle shares are Estimated. It can return money.ErrOverflow.
-func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, error) {
-	rest := bill.Period{From: later(later(month.From, s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.To}
+func (s Subscription) Project(month bill.Month, byDay bool) ([]bill.Entry, error) {
+	rest := bill.Period{From: later(later(month.Start(), s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.End()}
 	fees, err := s.projectFee(rest.Split(byDay))
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, erro
 		}
 	}
 	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), rest.Split(byDay))
-	shares, err := s.extrapolate(s.Idle, month.From, rest.Split(byDay))
+	shares, err := s.extrapolate(s.Idle, month.Start(), rest.Split(byDay))
 	for i := range shares {
 		shares[i].Estimated = true
 	}
@@ -85,18 +85,18 @@ func (s Subscription) Project(month bill.Period, byDay bool) ([]bill.Entry, erro
 
 // Accrued returns the part of the fee period in progress at ChargedEnd that has passed, if
 // the month bills that period. It can return money.ErrOverflow.
-func (s Subscription) Accrued(month bill.Period) (bill.Entry, error) {
+func (s Subscription) Accrued(month bill.Month) (bill.Entry, error) {
 	var (
 		amount money.Micros
 		err    error
 	)
 	if s.Fee != nil && !s.ChargedEnd.IsZero() {
 		var due time.Time
-		if amount, due, err = s.Fee.Apply(s.Active).Accrued(s.ChargedEnd); !due.After(month.From) || due.After(month.To) {
+		if amount, due, err = s.Fee.Apply(s.Active).Accrued(s.ChargedEnd); !due.After(month.Start()) || due.After(month.End()) {
 			amount = 0
 		}
 	}
-	return s.entry(Source{Meter: string(meter.Subscription), Currency: s.FeeCurrency}, month, amount), err
+	return s.entry(Source{Meter: string(meter.Subscription), Currency: s.FeeCurrency}, month.Period(), amount), err
 }
 
 func (s Subscription) projectFee(spans []bill.Period) ([]bill.Entry, error) {

@@ -55,7 +55,7 @@ func sums(t *testing.T, s Subscription, byDay bool) map[Source]bill.Micros {
 }
 
 func TestProject(t *testing.T) {
-	lastYear := tick.ActivePeriod{ActivatedAt: january.From.AddDate(-1, 0, 0)}
+	lastYear := tick.ActivePeriod{ActivatedAt: january.Start().AddDate(-1, 0, 0)}
 	for name, tc := range map[string]struct {
 		reason string
 		in     Subscription
@@ -88,7 +88,7 @@ func TestProject(t *testing.T) {
 		"FinalHoursInLastMonth": {
 			reason: "December's open hours belong to December; January has 744.",
 			in: Subscription{
-				Active: lastYear, FinalEnd: january.From.Add(-5 * time.Hour),
+				Active: lastYear, FinalEnd: january.Start().Add(-5 * time.Hour),
 				Fee: terms(t, tick.HourBoundary, 1), Usage: map[Source]bill.Micros{cpu: 168},
 			},
 			want: map[Source]bill.Micros{fee: 744, cpu: 744},
@@ -129,7 +129,7 @@ func TestUsageEqualsFormula(t *testing.T) {
 	for range 500 {
 		final, left := 24+random.Int64N(400), random.Int64N(745)
 		a, b := random.Int64N(1e12), random.Int64N(1e12)
-		s := Subscription{FinalEnd: january.To.Add(-time.Duration(left) * time.Hour), Usage: map[Source]bill.Micros{cpu: bill.Micros(a), ram: bill.Micros(b)}}
+		s := Subscription{FinalEnd: january.End().Add(-time.Duration(left) * time.Hour), Usage: map[Source]bill.Micros{cpu: bill.Micros(a), ram: bill.Micros(b)}}
 		s.Active.ActivatedAt = s.FinalEnd.Add(-time.Duration(final) * time.Hour)
 		whole := sums(t, s, false)
 		if got, want := int64(whole[cpu]+whole[ram]), (a+b)*left/min(final, 168); got != want || !cmp.Equal(whole, sums(t, s, true)) {
@@ -151,7 +151,7 @@ func TestOverflowIsAnError(t *testing.T) {
 }
 
 func TestAccrued(t *testing.T) {
-	lastYear := tick.ActivePeriod{ActivatedAt: january.From.AddDate(-1, 0, 0)}
+	lastYear := tick.ActivePeriod{ActivatedAt: january.Start().AddDate(-1, 0, 0)}
 	quarterly, err := tick.ParseTerms(tick.ActivatedAt, "2160h", 900e6, 0)
 	if err != nil {
 		t.Fatal(err)

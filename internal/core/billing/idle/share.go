@@ -14,10 +14,10 @@ const idPrefix = "idle:"
 
 // ID returns the id of the adjustments that hold the shares of a month's close, such as
 // idle:2027-01. Users cannot choose an id with a colon.
-func ID(month bill.Period) string { return idPrefix + month.String() }
+func ID(month bill.Month) string { return idPrefix + month.String() }
 
 // MonthOf reverses [ID]. It returns false for any other id.
-func MonthOf(id string) (bill.Period, bool) {
+func MonthOf(id string) (bill.Month, bool) {
 	name, isIdle := strings.CutPrefix(id, idPrefix)
 	start, err := time.Parse("2006-01", name)
 	return bill.MonthOf(start), isIdle && err == nil

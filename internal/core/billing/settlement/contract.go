@@ -229,7 +229,7 @@ func (a accountMonth) settle(owed []Line) ([]Line, error) {
 	active := (a.DeletedAt.IsZero() || a.DeletedAt.After(a.contract.Period.From)) &&
 		slices.ContainsFunc(owed, func(l Line) bool { return l.Kind == statement.Charge })
 	minimum := a.Minimum
-	if !active && !a.OwesMinimum(a.contract.Period) {
+	if !active && !a.OwesMinimum(a.contract.Period.Month()) {
 		minimum = nil
 	}
 	if minimum != nil && byCurrency[minimum.Currency] == nil {
@@ -271,7 +271,7 @@ func (a accountMonth) discounts(owed []Line) (due []Line, err error) {
 func (a accountMonth) finish(owed []Line, currency string, minimum *contract.Minimum) (due []Line, err error) {
 	add := func(kind statement.Kind, termID string, amount money.Micros) {
 		if amount != 0 {
-			due = append(due, Line{Kind: kind, Period: a.contract.Period.String(), Currency: currency, Amount: amount, AccountUID: a.UID, TermID: termID})
+			due = append(due, Line{Kind: kind, Period: a.contract.Period.Month(), Currency: currency, Amount: amount, AccountUID: a.UID, TermID: termID})
 		}
 	}
 	var total money.Micros

@@ -85,7 +85,7 @@ type sharing struct {
 // shareIdle returns the idle shares that are due and not booked.
 func (m *Month) shareIdle() ([]Line, IdleTotals, error) {
 	if m.Charges == nil {
-		return nil, IdleTotals{Period: m.Period}, nil
+		return nil, IdleTotals{Period: m.Period.Month()}, nil
 	}
 	s := sharing{Month: m, stacks: map[string]rerating.Stack{}}
 	due, totals, err := s.shares(true)
@@ -93,7 +93,7 @@ func (m *Month) shareIdle() ([]Line, IdleTotals, error) {
 	if err == nil && m.Monthly && !m.Waived {
 		var charged []Line
 		if charged, _, err = s.shares(false); err == nil {
-			due, err = scaleMonthly(slices.DeleteFunc(slices.Clone(booked), func(l Line) bool { return l.AdjustmentID != idle.ID(m.Period) }), charged, due)
+			due, err = scaleMonthly(slices.DeleteFunc(slices.Clone(booked), func(l Line) bool { return l.AdjustmentID != idle.ID(m.Period.Month()) }), charged, due)
 		}
 	}
 	if err != nil {
@@ -116,11 +116,11 @@ func (s sharing) shares(rerated bool) (lines []Line, totals IdleTotals, err erro
 	}
 	for _, share := range s.division.Shares() {
 		lines = append(lines, Line{
-			Kind: statement.Idle, UID: share.UID, VersionID: share.VersionID, Period: s.Period.String(), Meter: share.Meter,
+			Kind: statement.Idle, UID: share.UID, VersionID: share.VersionID, Period: s.Period.Month(), Meter: share.Meter,
 			Currency: share.Currency, Amount: share.Amount,
 		})
 	}
-	totals = IdleTotals{Period: s.Period, Missing: s.division.Missing()}
+	totals = IdleTotals{Period: s.Period.Month(), Missing: s.division.Missing()}
 	totals.Pools, err = s.division.Pools()
 	return lines, totals, err
 }

@@ -24,7 +24,7 @@ type Line struct {
 	Kind         statement.Kind
 	UID          string // Empty for a shortfall or a prepaid credit.
 	VersionID    int64
-	Period       string     // The month concerned.
+	Period       bill.Month // The month concerned.
 	Meter        meter.Name // Empty for a credit or correction.
 	AdjustmentID string     // Empty for charges, and for lines that are not booked yet.
 	Currency     string
@@ -45,7 +45,7 @@ func (l Line) Unbooked() bool { return l.Kind != statement.Charge && l.Adjustmen
 // Entry returns the line as an entry of a bill, at the start of its month.
 func (l Line) Entry(v *bill.Version) bill.Entry {
 	e := bill.Entry{
-		Version: v, Meter: string(l.Meter), Time: bill.MonthNamed(l.Period).From, Concerns: l.Period, Currency: l.Currency,
+		Version: v, Meter: string(l.Meter), Time: l.Period.Start(), Concerns: l.Period, Currency: l.Currency,
 		Amount: bill.Micros(l.Amount), AccountUID: l.AccountUID, TermID: l.TermID,
 	}
 	if l.Kind.Contractual() {
@@ -64,7 +64,7 @@ type Result struct {
 
 // IdleTotals describe the division of one month's idle cost.
 type IdleTotals struct {
-	Period  bill.Period
+	Period  bill.Month
 	Pools   []idle.Pool
 	Missing []time.Time // See [idle.Division.Missing].
 }
@@ -114,7 +114,7 @@ func Difference(after, before []Line) ([]Line, error) {
 		l.Quantity = decimal.Decimal{}.Sub(l.Quantity)
 	}
 	compare := func(a, b Line) int {
-		if order := cmp.Or(strings.Compare(a.Period, b.Period), strings.Compare(a.UID, b.UID)); order != 0 {
+		if order := cmp.Or(cmp.Compare(a.Period, b.Period), strings.Compare(a.UID, b.UID)); order != 0 {
 			return order // Decides most comparisons; cmp.Or evaluates all of its arguments.
 		}
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Meter, b.Meter), cmp.Compare(a.Currency, b.Currency),

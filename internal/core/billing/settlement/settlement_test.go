@@ -19,7 +19,7 @@ import (
 
 var january = bill.MonthNamed("2027-01")
 
-func hourAt(n int) time.Time { return january.From.Add(time.Duration(n) * time.Hour) }
+func hourAt(n int) time.Time { return january.Start().Add(time.Duration(n) * time.Hour) }
 
 func cores(n int64) *big.Int { return charge.DecimalQuantity(big.NewRat(n, 1)) }
 
@@ -32,7 +32,7 @@ func cpuCharge(uid string, hour int, quantity int64) Charge {
 // twoHours have 100 micros of idle cost each. a, b and c are charged for 1, 1 and 2 cores in
 // both, and c does not share, so a and b owe 25 an hour.
 func twoHours() Month {
-	m := Month{Record: Record{Period: january}, Changes: map[string][]Change{}}
+	m := Month{Record: Record{Period: january.Period()}, Changes: map[string][]Change{}}
 	for n := range 2 {
 		m.Hours = append(m.Hours, idle.Hour{Start: hourAt(n), Meter: meter.CPUHour, Cost: 100, Currency: "EUR", Measured: cores(4), Unbilled: cores(0), Billed: cores(4)})
 	}
@@ -61,7 +61,7 @@ func layer(id, uid string, from int, rate money.Micros) *rerating.Layer {
 func TestIdleStep(t *testing.T) {
 	booked := func(amount money.Micros, uids ...string) (lines []Line) {
 		for _, uid := range uids {
-			lines = append(lines, Line{Kind: statement.Idle, UID: uid, Period: "2027-01", Meter: meter.CPUHour, AdjustmentID: "idle:2027-01", Currency: "EUR", Amount: amount})
+			lines = append(lines, Line{Kind: statement.Idle, UID: uid, Period: bill.MonthNamed("2027-01"), Meter: meter.CPUHour, AdjustmentID: "idle:2027-01", Currency: "EUR", Amount: amount})
 		}
 		return lines
 	}

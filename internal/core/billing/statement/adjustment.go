@@ -16,8 +16,8 @@ type Adjustment struct {
 	Namespace     string      `json:"namespace"`
 	Name          string      `json:"name"`
 	Meter         Optional    `json:"meter"`
-	Period        string      `json:"period"`        // The month concerned.
-	BillingPeriod string      `json:"billingPeriod"` // The month whose statement carries it.
+	Period        bill.Month  `json:"period"`        // The month concerned.
+	BillingPeriod bill.Month  `json:"billingPeriod"` // The month whose statement carries it.
 	Currency      string      `json:"currency"`
 	Amount        bill.Micros `json:"amountMicros"`
 	Reason        string      `json:"reason"`
@@ -41,4 +41,4 @@ type Adjustment struct {
 func (a *Adjustment) Source() meter.Name { return meter.Name(a.Meter).WithClass(a.Class) }
 
 // ContractID returns the id under which the close of a month books what contracts add.
-func ContractID(month bill.Period) string { return "contract:" + month.String() }
+func ContractID(month bill.Month) string { return "contract:" + month.String() }

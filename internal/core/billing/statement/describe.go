@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
@@ -83,11 +82,11 @@ func (s *Statement) CreditExpired() bool {
 // Validity returns the months that the credit can pay, such as "until June 2027".
 func (b Balance) Validity() string {
 	switch {
-	case b.From != "" && b.Until != "":
+	case !b.From.IsZero() && !b.Until.IsZero():
 		return MonthName(b.From) + " to " + MonthName(b.Until)
-	case b.From != "":
+	case !b.From.IsZero():
 		return "from " + MonthName(b.From)
-	case b.Until != "":
+	case !b.Until.IsZero():
 		return "until " + MonthName(b.Until)
 	}
 	return "no expiry"
@@ -204,11 +203,11 @@ func (s *Statement) monthlyPriceNotes(l *Line) (notes []string) {
 			continue
 		}
 		subject := "The unit price"
-		month := bill.MonthNamed(l.Period)
+		month := l.Period
 		if len(l.Prices) > 1 {
 			subject += " for " + Dates(p.From, p.To)
 		}
-		notes = append(notes, fmt.Sprintf("%s equals %s per month of %.0f hours.", subject, s.price(*price), month.To.Sub(month.From).Hours()))
+		notes = append(notes, fmt.Sprintf("%s equals %s per month of %.0f hours.", subject, s.price(*price), month.End().Sub(month.Start()).Hours()))
 	}
 	return notes
 }

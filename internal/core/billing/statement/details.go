@@ -30,18 +30,18 @@ type Balance struct {
 	ID      string      `json:"id"`
 	Granted bill.Micros `json:"grantedMicros"`
 	Left    bill.Micros `json:"leftMicros"`
-	From    string      `json:"from,omitempty"`  // The first month that it can pay.
-	Until   string      `json:"until,omitempty"` // The last one.
+	From    bill.Month  `json:"from,omitempty"`  // The first month that it can pay.
+	Until   bill.Month  `json:"until,omitempty"` // The last one.
 
 	// Expired is what was unused at the end of Until. Left is then zero.
 	Expired bill.Micros `json:"expiredMicros,omitempty"`
 }
 
 // After returns the balance on the statement of a month, given all that was drawn through that statement.
-func (b Balance) After(period string, drawn bill.Micros) Balance {
+func (b Balance) After(period bill.Month, drawn bill.Micros) Balance {
 	b.Left = max(0, b.Granted-drawn)
 	b.Expired = 0
-	if b.Until != "" && b.Until <= period {
+	if !b.Until.IsZero() && b.Until <= period {
 		b.Expired = b.Left
 		b.Left = 0
 	}

@@ -57,7 +57,7 @@ type Row struct{ Dates, Quantity, UnitPrice, Amount string }
 // has one row with its month and amount.
 func (s *Statement) Rows(l *Line) []Row {
 	if len(l.Prices) == 0 {
-		return []Row{{Dates: bill.MonthNamed(l.Period).From.Format("Jan 2006"), Amount: Grouped(l.Amount)}}
+		return []Row{{Dates: l.Period.Start().Format("Jan 2006"), Amount: Grouped(l.Amount)}}
 	}
 	rows := make([]Row, len(l.Prices))
 	rest := parseAmount(l.Amount)
@@ -157,4 +157,6 @@ func Dates(from, to time.Time) string {
 }
 
 // MonthName returns January 2027 for 2027-01.
-func MonthName(period string) string { return bill.MonthNamed(period).From.Format("January 2006") }
+func MonthName(period bill.Month) string {
+	return period.Start().Format("January 2006")
+}

@@ -9,7 +9,7 @@ import (
 
 // quote prints an amount that a note mentions. Lines are rounded so that they add up to the total,
 // so an amount that is the sum of the selected lines of a month is printed as their sum.
-func (s *Statement) quote(amount bill.Micros, period string, selected func(*Line) bool) string {
+func (s *Statement) quote(amount bill.Micros, period bill.Month, selected func(*Line) bool) string {
 	rest := amount
 	printed := new(big.Rat)
 	for i := range s.Lines {

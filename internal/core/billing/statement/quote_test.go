@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
@@ -19,11 +20,11 @@ func TestNotesQuoteTheLines(t *testing.T) {
 	lines[2].Percent, lines[2].Base = decimal.FromInt(10), 52_913_000
 	lines[3].Minimum, lines[3].Base = 100e6, 47_621_700
 	for i, kind := range []Kind{Charge, Terms, Discount, Shortfall} {
-		if lines[i].Kind, lines[i].Period = kind, "2027-01"; i < 2 {
+		if lines[i].Kind, lines[i].Period = kind, bill.MonthNamed("2027-01"); i < 2 {
 			lines[i].UID, lines[i].Meter = "a", "cpuHour"
 		}
 	}
-	s := Statement{Period: "2027-01", Total: "100.00", Lines: lines}
+	s := Statement{Period: bill.MonthNamed("2027-01"), Total: "100.00", Lines: lines}
 	s.Describe()
 	for i, want := range map[int]string{1: "52.90 instead of 105.82.", 2: "10% of 52.90.", 3: "less 47.61 charged"} {
 		if got := strings.Join(s.Lines[i].Notes, " "); !strings.Contains(got, want) {

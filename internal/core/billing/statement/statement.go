@@ -98,7 +98,7 @@ type Statement struct {
 	Details
 
 	Number   Optional    `json:"number"` // Unset in a preview, like ClosedAt.
-	Period   string      `json:"period"` // Such as 2027-01.
+	Period   bill.Month  `json:"period"`
 	ClosedAt *time.Time  `json:"closedAt"`
 	Issuer   string      `json:"issuer"`
 	Currency string      `json:"currency"`
@@ -118,14 +118,14 @@ type Statement struct {
 
 // A LineKey identifies a line within a statement.
 type LineKey struct {
-	Name         string   `json:"name"`
-	UID          string   `json:"uid"`
-	Period       string   `json:"period"` // The month concerned, which may precede the statement's.
-	Kind         Kind     `json:"kind"`
-	Meter        Optional `json:"meter"`
-	AdjustmentID Optional `json:"adjustmentId"`
-	Class        string   `json:"class,omitempty"`
-	TermID       string   `json:"termId,omitempty"` // Of a discount or a prepaid credit.
+	Name         string     `json:"name"`
+	UID          string     `json:"uid"`
+	Period       bill.Month `json:"period"` // The month concerned, which may precede the statement's.
+	Kind         Kind       `json:"kind"`
+	Meter        Optional   `json:"meter"`
+	AdjustmentID Optional   `json:"adjustmentId"`
+	Class        string     `json:"class,omitempty"`
+	TermID       string     `json:"termId,omitempty"` // Of a discount or a prepaid credit.
 
 	// LineNamespace is the Subscription's namespace on the statement of a BillingAccount. Like
 	// Name and UID, it is empty if the kind is [Kind.PerAccount].
