@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -57,21 +58,21 @@ type Step struct {
 // Source returns the meter with its class.
 func (s *Step) Source() string { return string(meter.Name(s.Meter).WithClass(s.Class)) }
 
-// BuildAccount returns the errors of [store.Snapshot.SettleAccount].
-func BuildAccount(ctx context.Context, s *store.Snapshot, name string, month bill.Month, now time.Time) (Account, error) {
-	settled, err := report.SettleAccount(ctx, s, name, month, now)
+// BuildAccount returns the errors of [month.OfAccount].
+func BuildAccount(ctx context.Context, s *store.Snapshot, name string, period bill.Month, now time.Time) (Account, error) {
+	settled, err := month.OfAccount(ctx, s, name, period, now)
 	if err != nil {
 		return Account{}, err
 	}
-	billed, err := report.ReadGroupedBill(ctx, s, report.Query{Period: month.Period(), Account: name, Now: now})
+	billed, err := report.ReadGroupedBill(ctx, s, report.Query{Period: period.Period(), Account: name, Now: now})
 	if err != nil {
 		return Account{}, err
 	}
-	a := Account{Period: month.Period(), Name: name, UID: settled.Account.UID, Estimated: !settled.Closed, Billed: billed.Total, Steps: []Step{}}
+	a := Account{Period: period.Period(), Name: name, UID: settled.Account.UID, Estimated: !settled.Closed, Billed: billed.Total, Steps: []Step{}}
 	terms, err := termsOf(settled, "")
 	a.Terms = append([]MonthlyTerms{}, terms...)
 	all := steps{}
-	err = errors.Join(err, all.addLines(settled), all.addTerms(&settled.Account, month))
+	err = errors.Join(err, all.addLines(settled), all.addTerms(&settled.Account, period))
 	for _, step := range all.sorted(&settled.Account) {
 		if step.Minimum != nil && step.Amount == 0 && a.Total[step.Currency] < *step.Minimum {
 			continue // The minimum is not due for this month.
@@ -99,7 +100,7 @@ func (all steps) get(key stepKey) *Step {
 }
 
 // addLines adds up the lines, and the bases of the discounts.
-func (all steps) addLines(settled report.MonthSettlement) (err error) {
+func (all steps) addLines(settled month.Breakdown) (err error) {
 	add := func(to *bill.Micros, l settlement.Line) {
 		sum := bill.Sums{l.Currency: *to}
 		err = errors.Join(err, sum.Add(l.Currency, bill.Micros(l.Amount)))

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -57,7 +57,7 @@ func (r *Report) addTerms(ctx context.Context, s *store.Snapshot, selected meter
 	if !r.IsMonth() {
 		return nil
 	}
-	settled, err := report.SettleSubscription(ctx, s, r.UID, r.Period.Month())
+	settled, err := month.OfSubscription(ctx, s, r.UID, r.Period.Month())
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (r *Report) addTerms(ctx context.Context, s *store.Snapshot, selected meter
 }
 
 // termsOf describes the pools, with the share of a Subscription unless uid is empty.
-func termsOf(settled report.MonthSettlement, uid string) (all []MonthlyTerms, err error) {
+func termsOf(settled month.Breakdown, uid string) (all []MonthlyTerms, err error) {
 	type source struct {
 		uid, currency string
 		meter         meter.Name

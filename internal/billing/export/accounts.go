@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -41,22 +41,29 @@ type adjustedMonth struct {
 
 // readAccounts looks up everything in advance, because no query can run while the rows are
 // streamed. selectedUID may be empty.
-func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, month bill.Month, selectedUID string) error {
-	contracts, err := report.NewContracts(ctx, snap, nil)
-	if contracts == nil || err != nil {
+func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, period bill.Month, selectedUID string) error {
+	var options month.Options
+	if s.closed {
+		options.AsOf = period
+	}
+	loader, err := month.NewLoader(ctx, snap, options)
+	if err != nil {
 		return err
 	}
-	if s.closed {
-		contracts.AsOf(month)
+	if !loader.HasContracts() {
+		return nil
 	}
 	b := &s.billing
-	if b.byUID, err = readAccountNames(ctx, snap, contracts, month); err != nil || len(b.byUID) == 0 {
+	if b.byUID, err = readAccountNames(ctx, loader, period); err != nil {
 		return err
+	}
+	if len(b.byUID) == 0 {
+		return nil
 	}
 	b.addressees = map[monthOf]*focus.Account{}
 	b.terms = map[monthOf]*contract.Account{}
 	b.selected = b.byUID[selectedUID]
-	months, err := postgres.All[adjustedMonth](ctx, snap.Tx, postgres.NewQuery("", sqlFile("adjusted_months"), monthArgs(snap, month)))
+	months, err := postgres.All[adjustedMonth](ctx, snap.Tx, postgres.NewQuery("", sqlFile("adjusted_months"), monthArgs(snap, period)))
 	if err != nil {
 		return err
 	}
@@ -65,7 +72,7 @@ func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, mont
 			months = append(months, adjustedMonth{UID: uid, Period: m})
 		}
 	}
-	if err := b.add(ctx, contracts, months, month); err != nil {
+	if err := b.add(ctx, loader, months, period); err != nil {
 		return err
 	}
 	if b.selected != nil {
@@ -96,28 +103,27 @@ func (s *selection) selectMembers(months []adjustedMonth) {
 }
 
 // readAccountNames prefers the details that the month's close stored to the current ones.
-func readAccountNames(ctx context.Context, snap *store.Snapshot, contracts *report.Contracts, month bill.Month) (map[string]*focus.Account, error) {
-	current, err := snap.Accounts(ctx)
+func readAccountNames(ctx context.Context, loader *month.Loader, period bill.Month) (map[string]*focus.Account, error) {
+	recorded, err := loader.Record(ctx, period)
 	if err != nil {
 		return nil, err
 	}
-	recorded, err := contracts.Recorded(ctx, month)
 	byUID := map[string]*focus.Account{}
-	for _, a := range append(current, recorded.Accounts...) {
+	for _, a := range slices.Concat(loader.Accounts(), recorded.Accounts) {
 		byUID[a.UID] = &focus.Account{UID: a.UID, Name: a.Name}
 		if a.BillTo != nil {
 			byUID[a.UID].Customer = a.BillTo.Name
 		}
 	}
-	return byUID, err
+	return byUID, nil
 }
 
-func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, months []adjustedMonth, billed bill.Month) error {
+func (b *billingAccounts) add(ctx context.Context, loader *month.Loader, months []adjustedMonth, billed bill.Month) error {
 	terms := map[monthOf]*contract.Account{} // By the uid of the account.
 	for _, m := range months {
 		key := monthOf{m.UID, m.Period}
 		concerned := m.Period
-		addressee, err := contracts.Addressee(ctx, m.UID, concerned, billed)
+		addressee, err := loader.Addressee(ctx, m.UID, concerned, billed)
 		if err != nil {
 			return err
 		}
@@ -125,7 +131,7 @@ func (b *billingAccounts) add(ctx context.Context, contracts *report.Contracts, 
 			continue
 		}
 		b.addressees[key] = b.byUID[addressee.UID]
-		record, err := contracts.Recorded(ctx, concerned)
+		record, err := loader.Record(ctx, concerned)
 		if err != nil {
 			return err
 		}

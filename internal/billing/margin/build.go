@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
@@ -26,8 +27,8 @@ type builder struct {
 
 	uncharged []bill.Period // In which a Subscription lacks its charges.
 
-	versions  map[int64]*bill.Version
-	contracts *report.Contracts
+	versions map[int64]*bill.Version
+	loader   *month.Loader // Nil unless the keys include the account.
 }
 
 // Build computes the report. Its errors include those of [Query.Check] and Snapshot.Entries.
@@ -48,7 +49,7 @@ func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (R
 	}
 	if err == nil && q.ByCustomer() {
 		if b.versions, err = snap.Versions(ctx, nil); err == nil && slices.Contains(q.By, bill.ByAccount) {
-			b.contracts, err = report.NewContracts(ctx, snap, nil)
+			b.loader, err = month.NewLoader(ctx, snap, month.Options{})
 		}
 	}
 	for from := q.Period.From; err == nil && from.Before(q.Period.To); from = bill.MonthOf(from).End() {
@@ -114,11 +115,11 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 // keys do not need it, or for the ID zero.
 func (b *builder) version(ctx context.Context, id int64, month bill.Month) (*bill.Version, error) {
 	stored := b.versions[id]
-	if stored == nil {
+	if stored == nil || b.loader == nil {
 		return stored, nil
 	}
 	v := *stored
-	account, err := b.contracts.Addressee(ctx, v.UID, month, month)
+	account, err := b.loader.Addressee(ctx, v.UID, month, month)
 	if account != nil {
 		v.Account = account.Name
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // An AccountSummary holds the figures of a BillingAccount's status.
@@ -58,7 +57,7 @@ func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Month) 
 		return nil, err
 	}
 	last := month.Previous()
-	if !r.contracts.closes.Closed(last) {
+	if !r.loader.Closes().Closed(last) {
 		_, err = sumAccounts(ctx, s, last, all, func(a *AccountSummary) *bill.Sums { return &a.LastMonth }, ignore, false)
 		return all, err
 	}
@@ -113,7 +112,7 @@ func sumAccounts(
 		err = errors.Join(err, a.Forecast.AddAll(expected[uid]))
 	}
 	for _, c := range failed {
-		account, lookupErr := r.contracts.Addressee(ctx, c.Version.UID, month, month)
+		account, lookupErr := r.loader.Addressee(ctx, c.Version.UID, month, month)
 		err = errors.Join(err, lookupErr)
 		if account != nil && all[account.UID] != nil {
 			all[account.UID].Forecast = nil
@@ -123,26 +122,22 @@ func sumAccounts(
 }
 
 func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map[string]*AccountSummary) error {
-	drawn, err := r.contracts.Drawn(ctx)
-	estimated := map[contract.CreditKey]bill.Micros{}
-	for _, l := range r.estimate.result.Lines {
-		if l.Kind == statement.Prepaid {
-			estimated[l.Credit()] -= bill.Micros(l.Amount)
-		}
+	drawn, err := r.snapshot.Drawn(ctx, 0)
+	if err != nil {
+		return err
 	}
 	for uid, a := range all {
 		for _, c := range a.Account.Credits {
-			key := contract.CreditKey{AccountUID: uid, ID: c.ID, Currency: c.Currency}
-			granted, overflow := c.Micros()
-			b := CreditBalance{ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: estimated[key]}
-			b.Balance = max(0, bill.Micros(granted)-b.Drawn-b.Estimated)
-			if c.EndsBefore(month) {
-				b.Expired = b.Balance
-				b.Balance = 0
+			key := c.Key(uid)
+			left, expired, err := c.Unused(month, drawn[key]+r.draws[key])
+			if err != nil {
+				return err
 			}
-			a.Credits = append(a.Credits, b)
-			err = errors.Join(err, overflow)
+			a.Credits = append(a.Credits, CreditBalance{
+				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: bill.Micros(r.draws[key]),
+				Expired: bill.Micros(expired), Balance: bill.Micros(left),
+			})
 		}
 	}
-	return err
+	return nil
 }

@@ -7,8 +7,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/accrual"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
-	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -62,9 +60,8 @@ func cannotAccrue(fee *accrual.Fee, err error) error {
 
 // accrueContracts makes the estimate of an accrued view settle the fees as far as they have
 // accrued. Otherwise a shortfall would cover them a second time, and no discount or credit would.
-// A minimum counts for the hours that have begun.
 func (r *entryReader) accrueContracts(ctx context.Context) error {
-	if !r.query.Accrued || r.contracts == nil || !r.withAccounts {
+	if !r.query.Accrued || !r.loader.HasContracts() || !r.withAccounts || len(r.estimate.Open) == 0 {
 		return nil
 	}
 	fees, err := r.readFees(ctx)
@@ -72,38 +69,16 @@ func (r *entryReader) accrueContracts(ctx context.Context) error {
 		return err
 	}
 	view := r.accruedView()
-	for i := range r.estimate.months {
-		m := &r.estimate.months[i]
-		if m.Period.From.Before(r.estimate.firstOpen) {
-			continue
-		}
-		lines, err := unsettledFees(view, fees, m.Period.Month())
+	for _, open := range r.estimate.Open {
+		lines, err := unsettledFees(view, fees, open)
 		if err != nil {
 			return err
 		}
-		m.Contract = r.contracts.Propose(m.Contract, nil, lines)
-		if m.Contract.Accounts, err = accruedMinimums(view, m.Contract.Accounts, m.Period.Month()); err != nil {
+		if err := r.estimate.Accrue(view, open, lines); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func accruedMinimums(view accrual.View, accounts []contract.Account, month bill.Month) ([]contract.Account, error) {
-	accounts = slices.Clone(accounts)
-	for i := range accounts {
-		a := &accounts[i]
-		if a.Minimum == nil {
-			continue
-		}
-		whole, err := a.Minimum.Micros()
-		if err != nil {
-			return nil, fmt.Errorf("cannot accrue the minimum of BillingAccount %s: %w", a.Name, err)
-		}
-		a.Minimum = new(*a.Minimum)
-		a.Minimum.Amount = decimal.FromMicros(int64(view.Begun(bill.Micros(whole), month)))
-	}
-	return accounts, nil
 }
 
 func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bill.Month) (lines []settlement.Line, err error) {

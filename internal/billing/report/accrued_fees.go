@@ -56,10 +56,8 @@ func (r *entryReader) readFees(ctx context.Context) (map[string]*subscriptionFee
 		return r.fees, nil
 	}
 	since := r.query.Period.From
-	for i := range r.estimate.months {
-		if from := r.estimate.months[i].Period.From; from.Before(since) && !from.Before(r.estimate.firstOpen) {
-			since = from
-		}
+	if open := r.estimate.Open; len(open) > 0 && open[0].Start().Before(since) {
+		since = open[0].Start()
 	}
 	sums, err := r.readFeeSums(ctx, since)
 	if err != nil {
@@ -73,13 +71,10 @@ func (r *entryReader) readFees(ctx context.Context) (map[string]*subscriptionFee
 
 // readFeeSums returns the sums from a month on, by uid.
 func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[string]feeSums, error) {
-	closed, err := r.snapshot.Closes(ctx)
-	if err != nil {
-		return nil, err
-	}
+	closed := r.loader.Closes()
 	sums := map[string]feeSums{}
 	q := r.snapshot.Query("the sums of the fees", sqlFile("fee_sums"), pgx.NamedArgs{"uids": r.uids, "since": since})
-	err = postgres.Each(ctx, r.snapshot.Tx, q, func(row *feeSum) error {
+	err := postgres.Each(ctx, r.snapshot.Tx, q, func(row *feeSum) error {
 		s := *row
 		s.Hours.Bytes = slices.Clone(s.Hours.Bytes)
 		if s.Currency == "" || s.Currency == bill.UnknownCurrency {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 )
 
 type accountVersion struct {
@@ -22,27 +23,12 @@ func (r *entryReader) selectAccount(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return r.selectMembers(ctx, account.UID)
-}
-
-// selectMembers limits the reader to the Subscriptions that may have amounts of an account, in
-// the query's period or in more months.
-func (r *entryReader) selectMembers(ctx context.Context, accountUID string, more ...bill.Month) error {
-	open, err := r.monthsToEstimate(ctx, r.contracts.closes)
-	if err != nil {
-		return err
-	}
-	changed, _, err := changedMonths(ctx, r.snapshot, r.contracts.closes, true)
-	if err != nil {
-		return err
-	}
 	charged, err := summedMonths(ctx, r.snapshot, r.query.Period)
 	if err != nil {
 		return err
 	}
-	r.accountUID = accountUID
-	r.withAccounts = true
-	r.uids, err = r.contracts.Members(ctx, accountUID, slices.Concat(open, changed, charged, more)...)
+	r.accountUID = account.UID
+	r.uids, err = r.loader.MembersFor(ctx, account.UID, r.estimatedSpan(), charged...)
 	return err
 }
 
@@ -52,14 +38,17 @@ func (r *entryReader) ownTree(ctx context.Context, tree []bill.Subscription, lis
 	if r.accountUID == "" {
 		return tree, nil
 	}
-	members, err := r.contracts.Members(ctx, r.accountUID, r.query.Period.LastMonth())
-	own := setOf(members)
+	members, err := r.loader.Members(ctx, r.accountUID, r.query.Period.LastMonth())
+	if err != nil {
+		return nil, err
+	}
+	own := bill.Select(members)
 	for _, sums := range listed {
 		for uid := range sums {
 			own[uid] = true
 		}
 	}
-	return bill.Arrange(slices.DeleteFunc(tree, func(s bill.Subscription) bool { return !own[s.UID] })), err
+	return bill.Arrange(slices.DeleteFunc(tree, func(s bill.Subscription) bool { return !own[s.UID] })), nil
 }
 
 // namesAccounts reports whether the query depends on accounts even if they have no terms.
@@ -69,19 +58,16 @@ func (r *entryReader) namesAccounts() bool {
 }
 
 // needsAddressees reports whether the account of every entry is needed.
-func (r *entryReader) needsAddressees() bool { return r.contracts != nil && r.namesAccounts() }
+func (r *entryReader) needsAddressees() bool { return r.loader.HasContracts() && r.namesAccounts() }
 
 // addressed passes the entries that read yields to visit, with their accounts where those are
 // needed. It omits those of other accounts than the selected one.
 func (r *entryReader) addressed(ctx context.Context, visit entryVisitor, read func(entryVisitor) error) error {
-	if r.contracts == nil {
+	if !r.loader.HasContracts() {
 		return read(visit)
 	}
 	addressAndVisit := func(e bill.Entry, provisional bill.Micros) error {
-		if selected, err := r.address(ctx, &e); !selected {
-			return err
-		}
-		return visit(e, provisional)
+		return r.visitAddressed(ctx, e, func(e bill.Entry) error { return visit(e, provisional) })
 	}
 	if !r.needsAddressees() {
 		return read(addressAndVisit)
@@ -91,37 +77,55 @@ func (r *entryReader) addressed(ctx context.Context, visit entryVisitor, read fu
 
 		provisional bill.Micros
 	}
-	var all []entry // Finding an account can need a query.
+	var all []entry // Finding an account can run a query, which must wait until these rows are read.
 	err := read(func(e bill.Entry, provisional bill.Micros) error {
 		all = append(all, entry{e, provisional})
 		return nil
 	})
-	for i := 0; err == nil && i < len(all); i++ {
-		err = addressAndVisit(all[i].Entry, all[i].provisional)
+	if err != nil {
+		return err
 	}
-	return err
-}
-
-// address gives the entry a Version with its account, and reports whether it is selected.
-func (r *entryReader) address(ctx context.Context, e *bill.Entry) (selected bool, err error) {
-	account := r.contracts.Account(e.AccountUID)
-	if account == nil && r.needsAddressees() {
-		billed := bill.MonthOf(e.Time)
-		concerned := cmp.Or(e.Concerns, billed)
-		if account, err = r.contracts.Addressee(ctx, e.Version.UID, concerned, billed); err != nil {
-			return false, err
+	for i := range all {
+		if err := addressAndVisit(all[i].Entry, all[i].provisional); err != nil {
+			return err
 		}
 	}
-	if account == nil {
-		return r.accountUID == "", nil
+	return nil
+}
+
+// visitAddressed gives the entry a Version with its account, and passes it to visit unless it
+// belongs to another account than the selected one.
+func (r *entryReader) visitAddressed(ctx context.Context, e bill.Entry, visit func(bill.Entry) error) error {
+	account := r.loader.Account(e.AccountUID)
+	if account == nil && r.needsAddressees() {
+		billed := bill.MonthOf(e.Time)
+		var err error
+		if account, err = r.loader.Addressee(ctx, e.Version.UID, cmp.Or(e.Concerns, billed), billed); err != nil {
+			return err
+		}
 	}
-	key := accountVersion{e.Version, account.UID}
-	if r.inAccount[key] == nil {
-		v := *cmp.Or(e.Version, &bill.Version{Cluster: r.snapshot.ClusterID})
-		v.Account = account.Name
-		v.AccountUID = account.UID
-		r.inAccount[key] = &v
+	if r.accountUID != "" && (account == nil || account.UID != r.accountUID) {
+		return nil
 	}
-	e.Version = r.inAccount[key]
-	return r.accountUID == "" || r.accountUID == account.UID, nil
+	if account != nil {
+		e.Version = r.versionIn(account, e.Version)
+	}
+	return visit(e)
+}
+
+// versionIn returns a shared copy of a version that names an account. The version is nil for an
+// amount of the account as a whole.
+func (r *entryReader) versionIn(account *contract.Account, version *bill.Version) *bill.Version {
+	key := accountVersion{version, account.UID}
+	if v := r.inAccount[key]; v != nil {
+		return v
+	}
+	v := bill.Version{Cluster: r.snapshot.ClusterID}
+	if version != nil {
+		v = *version
+	}
+	v.Account = account.Name
+	v.AccountUID = account.UID
+	r.inAccount[key] = &v
+	return &v
 }

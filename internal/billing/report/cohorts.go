@@ -40,14 +40,15 @@ func (r *entryReader) useCohorts(keys ...bill.Key) {
 // in a month to one of them. The function runs no query.
 func (r *entryReader) representatives(ctx context.Context, month bill.Month) (func(*bill.Version) *bill.Version, error) {
 	accountOf := func(string) string { return "" }
-	if r.cohorts != nil && r.needsAddressees() && len(r.contracts.accounts) > 0 {
-		m, err := r.contracts.membership(ctx, month)
+	if r.cohorts != nil && r.needsAddressees() && len(r.loader.Accounts()) > 0 {
+		m, err := r.loader.Membership(ctx, month)
 		if err != nil {
 			return nil, err
 		}
-		accountOf = func(uid string) string { return r.contracts.accountOf(m, uid) }
+		accountOf = m.AccountOf
 	}
-	first := map[[2]string]*bill.Version{}
+	type cohort struct{ values, account string }
+	first := map[cohort]*bill.Version{}
 	var last, result *bill.Version // A version's sums are usually adjacent.
 	return func(v *bill.Version) *bill.Version {
 		if v == last {
@@ -56,7 +57,7 @@ func (r *entryReader) representatives(ctx context.Context, month bill.Month) (fu
 		last = v
 		result = v
 		if r.cohorts != nil && !r.cohorts.moved[v.UID] {
-			key := [2]string{v.Cohort(r.cohorts.keys), accountOf(v.UID)}
+			key := cohort{v.Cohort(r.cohorts.keys), accountOf(v.UID)}
 			if first[key] == nil {
 				first[key] = v
 			}

@@ -48,12 +48,11 @@ func (r *entryReader) summarizeWithCustomers(ctx context.Context, add, addForeca
 // customers returns the accounts with a budget, and those with amounts and a name. A bill of
 // namespaces has none, because access to a namespace does not include its account.
 func (r *entryReader) customers(actual, expected accountSums) (all []Customer, err error) {
-	if r.contracts == nil || !r.withAccounts || !r.query.Forecast && !slices.Contains(r.query.By, bill.ByAccount) {
+	if !r.withAccounts || !r.query.Forecast && !slices.Contains(r.query.By, bill.ByAccount) {
 		return nil, nil
 	}
 	selected := cmp.Or(r.accountUID, r.snapshot.Scope.AccountUID)
-	for i := range r.contracts.accounts {
-		a := &r.contracts.accounts[i]
+	for _, a := range r.loader.Accounts() {
 		if selected != "" && a.UID != selected {
 			continue
 		}

@@ -8,9 +8,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/forecast"
 )
 
@@ -50,11 +52,12 @@ func (q Query) CheckAccrued() error {
 
 // CheckForecast returns a *bill.InputError if q asks for a forecast that is undefined.
 func (q Query) CheckForecast(now time.Time) error {
-	switch month := bill.MonthOf(now); {
+	current := bill.MonthOf(now)
+	switch {
 	case !q.Forecast:
 		return nil
-	case !q.Period.IsMonth() || !q.Period.From.Equal(month.Start()):
-		return bill.Invalidf("only the current month, %s, has a forecast: select no other period or number of months", month)
+	case !q.Period.IsMonth() || q.Period.Month() != current:
+		return bill.Invalidf("only the current month, %s, has a forecast: select no other period or number of months", current)
 	case q.FinalOnly:
 		return bill.Invalidf("a forecast covers charges that are not final: leave out final-only")
 	case bill.ByOrigin(q.By):
@@ -91,11 +94,13 @@ type entryReader struct {
 
 	shares map[string]map[forecast.Source]bill.Micros // By uid: the idle shares of the open month.
 
-	contracts    *Contracts
+	loader       *month.Loader
 	withAccounts bool   // The lines of BillingAccounts are included.
 	accountUID   string // The selected account.
 	inAccount    map[accountVersion]*bill.Version
-	estimate     estimate
+
+	estimate month.Estimate
+	draws    contract.Balances // What the estimate takes from each prepaid credit.
 
 	fees map[string]*subscriptionFee // See readFees.
 
@@ -110,11 +115,13 @@ func selectEntries(ctx context.Context, s *store.Snapshot, q Query) (*entryReade
 		return nil, err
 	}
 	months, err := ReadMonths(ctx, s, q)
-	if err == nil && months == nil {
-		err = requireSummed(ctx, s, q, q.Period)
-	}
 	if err != nil {
 		return nil, err
+	}
+	if months == nil {
+		if err := requireSummed(ctx, s, q, q.Period); err != nil {
+			return nil, err
+		}
 	}
 	q.Period = months.retained(q.Period)
 	r, err := newEntryReader(ctx, s, q, uids)
@@ -135,10 +142,16 @@ func newEntryReader(ctx context.Context, s *store.Snapshot, q Query, uids []stri
 	if q.Accrued {
 		r.query.Period.From = q.Period.Month().Start()
 	}
-	if r.contracts, err = newContracts(ctx, s, nil, r.namesAccounts()); err != nil || q.Account == "" {
-		return r, err
+	if r.loader, err = month.NewLoader(ctx, s, month.Options{TermsOnly: !r.namesAccounts()}); err != nil {
+		return nil, err
 	}
-	return r, r.selectAccount(ctx)
+	if q.Account == "" {
+		return r, nil
+	}
+	if err := r.selectAccount(ctx); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 func (r *entryReader) readAll(ctx context.Context, visit entryVisitor) error {
@@ -165,7 +178,7 @@ func (r *entryReader) readMonthly(ctx context.Context, visit entryVisitor) error
 		visit = withOrigin(visit, bill.Entry.AdjustmentOrigin)
 	}
 	uids := r.uids
-	if r.withAccounts { // The addressee decides.
+	if r.withAccounts { // Read all, because an adjustment can be billed to another account than its Subscription has now.
 		uids = nil
 	}
 	return r.addressed(ctx, visit, func(visit entryVisitor) error {
@@ -214,7 +227,8 @@ func (r *entryReader) read(ctx context.Context, sql string, p bill.Period, uids 
 		"final_only": r.query.FinalOnly, "by_meter": r.bySource(),
 	})
 	return postgres.Each(ctx, r.snapshot.Tx, q, func(e *row) error {
-		if e.Version = r.versions[e.VersionID]; e.Version == nil && e.VersionID != 0 {
+		e.Version = r.versions[e.VersionID]
+		if e.Version == nil && e.VersionID != 0 {
 			return missingVersion(e.VersionID)
 		}
 		return visit(e.Entry, e.Provisional)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -75,22 +76,27 @@ func unsummed(ctx context.Context, s *store.Snapshot, q Query, gap bill.Period) 
 // withoutEstimates removes the months that are open and may have idle shares or contract lines,
 // which need the rows.
 func withoutEstimates(ctx context.Context, s *store.Snapshot, q Query, uids []string, months []bill.Month) ([]bill.Month, error) {
-	all, err := s.Closes(ctx)
-	isOpen := func(month bill.Month) bool { return !all.Closed(month) }
-	if err != nil || q.FinalOnly || q.ChargesOnly || !slices.ContainsFunc(months, isOpen) {
-		return months, err
+	if q.FinalOnly || q.ChargesOnly {
+		return months, nil
 	}
-	contracts, err := NewContracts(ctx, s, nil)
+	loader, err := month.NewLoader(ctx, s, month.Options{})
 	if err != nil {
 		return nil, err
+	}
+	isOpen := func(m bill.Month) bool { return !loader.Closes().Closed(m) }
+	if !slices.ContainsFunc(months, isOpen) {
+		return months, nil
 	}
 	versions, err := s.Versions(ctx, nil)
 	if err != nil {
 		return nil, err
 	}
-	settler, err := NewSettler(ctx, s, uids, versions)
-	if settler != nil || contracts != nil {
-		months = slices.DeleteFunc(months, isOpen)
+	computes, err := loader.Computes(ctx, month.Subscriptions{UIDs: uids, Versions: versions})
+	if err != nil {
+		return nil, err
 	}
-	return months, err
+	if computes {
+		return slices.DeleteFunc(months, isOpen), nil
+	}
+	return months, nil
 }

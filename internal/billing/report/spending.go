@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -50,7 +51,7 @@ func Spending(ctx context.Context, s *store.Snapshot, month bill.Month) (spendin
 			m.Accounts = append(m.Accounts, spending.Account{Name: spending.OfNamespace(namespace), Cost: *sums})
 		}
 	}
-	m.Subscriptions, err = checkSubscriptions(ctx, s, r.contracts, month, budgeted)
+	m.Subscriptions, err = checkSubscriptions(ctx, s, r.loader, month, budgeted)
 	return m, err
 }
 
@@ -91,8 +92,8 @@ func liveAccounts(ctx context.Context, s *store.Snapshot) (map[string]*AccountSu
 }
 
 // checkSubscriptions finds the account of each Subscription, and then checks the budgets. In this
-// order, contracts can be freed before the check reads the Subscriptions again.
-func checkSubscriptions(ctx context.Context, s *store.Snapshot, contracts *Contracts, month bill.Month, budgeted []liveSubscription) ([]spending.Subscription, error) {
+// order, the loader can be freed before the check reads the Subscriptions again.
+func checkSubscriptions(ctx context.Context, s *store.Snapshot, loader *month.Loader, month bill.Month, budgeted []liveSubscription) ([]spending.Subscription, error) {
 	if len(budgeted) == 0 {
 		return nil, nil
 	}
@@ -101,7 +102,7 @@ func checkSubscriptions(ctx context.Context, s *store.Snapshot, contracts *Contr
 	for i, b := range budgeted {
 		budgets[b.UID] = bill.Budget{Amount: bill.Micros(b.Budget.AmountMicros), Currency: b.Budget.Currency}
 		all[i] = spending.Subscription{Account: spending.OfNamespace(b.Namespace), Namespace: b.Namespace, Name: b.Name}
-		account, err := contracts.Addressee(ctx, b.UID, month, month)
+		account, err := loader.Addressee(ctx, b.UID, month, month)
 		if err != nil {
 			return nil, err
 		}

@@ -32,13 +32,12 @@ var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonCharged
 
 // check collects all blockers, the reasons why the month cannot be closed, and all
 // warnings but those of checkUnbilled.
-func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []time.Time, unbilled []chargeSum) error {
+func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []bill.Month, unbilled []chargeSum) error {
 	if earliest := d.Month.End().Add(d.Grace); d.Now.Before(earliest) {
 		d.blockf(ReasonMonthNotOver, d.Month.String(), "The month can be closed from %s: its end plus --grace %s.", earliest.Format(time.RFC3339), d.Grace)
 	}
-	for _, start := range earlierOpen {
-		month := bill.MonthOf(start).String()
-		d.blockf(ReasonEarlierMonthOpen, month, "This month has charges, adjustments or a minimum. Close it first, with --period %s, or reverse the adjustments if they precede the activation.", month)
+	for _, month := range earlierOpen {
+		d.blockf(ReasonEarlierMonthOpen, month.String(), "This month has charges, adjustments or a minimum. Close it first, with --period %s, or reverse the adjustments if they precede the activation.", month)
 	}
 	err := snap.RequireRetained(ctx, d.Month.Period())
 	if dropped, ok := errors.AsType[*bill.RefusalError](err); ok {

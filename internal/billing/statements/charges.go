@@ -3,6 +3,7 @@ package statements
 import (
 	"context"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
@@ -54,14 +55,24 @@ func billable(ctx context.Context, r store.ChargeReader, sums []chargeSum) ([]ch
 // LateHours returns the hours of earlier months whose unbilled charges, final or not, go
 // on this month's invoices. There are none if the month is already invoiced, or if an
 // earlier month must be invoiced first.
-func LateHours(ctx context.Context, snap *store.Snapshot, month bill.Month) (Hours, error) {
-	history, err := snap.Closes(ctx)
-	if err != nil || history.Closed(month) {
+func LateHours(ctx context.Context, snap *store.Snapshot, period bill.Month) (Hours, error) {
+	loader, err := month.NewLoader(ctx, snap, month.Options{TermsOnly: true})
+	if err != nil {
 		return Hours{}, err
 	}
-	if earlier, err := earlierOpenMonths(ctx, snap, history, month); err != nil || len(earlier) > 0 {
+	if loader.Closes().Closed(period) {
+		return Hours{}, nil
+	}
+	earlier, err := loader.OpenMonths(ctx, period)
+	if err != nil {
 		return Hours{}, err
 	}
-	late, err := lateSpans(ctx, snap, month)
-	return late.columns(), err
+	if len(earlier) > 0 {
+		return Hours{}, nil
+	}
+	late, err := lateSpans(ctx, snap, period)
+	if err != nil {
+		return Hours{}, err
+	}
+	return late.columns(), nil
 }

@@ -12,9 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -29,14 +27,12 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	drawn, err := drawnThrough(ctx, snap, d.Month)
+	drawn, err := snap.Drawn(ctx, d.Month)
 	if err != nil {
 		return err
 	}
-	for _, a := range d.contracted.rows {
-		if a.Kind == statement.Prepaid {
-			drawn[contract.CreditKey{AccountUID: a.AccountUID, ID: a.TermID, Currency: a.Currency}] -= money.Micros(a.Amount)
-		}
+	for key, amount := range settlement.Draws(adjustmentLines(d.contracted.rows)) {
+		drawn[key] += amount
 	}
 	explained := map[bill.Month]settlement.Explanation{}
 	contractID := statement.Optional(statement.ContractID(d.Month))
@@ -52,10 +48,12 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 				l.LineDetails = d.contractDetails(explained[l.Period], s, l)
 			}
 		}
-		s.Detailed, s.Tenant, s.CustomMeters = true, d.tenant(s), customMeters(s, catalog)
-		if account := d.contracts.Account(s.AccountUID); account != nil {
+		s.Detailed = true
+		s.Tenant = d.tenant(s)
+		s.CustomMeters = customMeters(s, catalog)
+		if account := d.loader.Account(s.AccountUID); account != nil {
 			s.AccountDeleted = !account.DeletedAt.IsZero()
-			if s.Credits, err = balances(s, account, drawn); err != nil {
+			if s.Credits, err = account.StatementBalances(s, drawn); err != nil {
 				return err
 			}
 		}
@@ -97,37 +95,6 @@ func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom 
 		}
 	}
 	return slices.SortedFunc(maps.Values(named), func(a, b meter.Custom) int { return cmp.Compare(a.Name, b.Name) })
-}
-
-// drawnThrough returns what is booked against each prepaid credit for the statements through a month.
-func drawnThrough(ctx context.Context, snap *store.Snapshot, month bill.Month) (map[contract.CreditKey]money.Micros, error) {
-	type row struct {
-		contract.CreditKey
-
-		Amount money.Micros
-	}
-	drawn := map[contract.CreditKey]money.Micros{}
-	return drawn, postgres.Each(ctx, snap.Tx, snap.Query("the credits", sqlFile("credits_drawn"), pgx.NamedArgs{"to": month.End()}), func(r *row) error {
-		drawn[r.CreditKey] = r.Amount
-		return nil
-	})
-}
-
-// balances returns the account's credits that the statement uses, or that are not used up and can pay its month or a later one.
-func balances(s *statement.Statement, account *contract.Account, drawn map[contract.CreditKey]money.Micros) (all []statement.Balance, _ error) {
-	for _, c := range account.Credits {
-		granted, err := c.Micros()
-		if err != nil {
-			return nil, err
-		}
-		taken := drawn[contract.CreditKey{AccountUID: account.UID, ID: c.ID, Currency: c.Currency}]
-		used := slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Kind == statement.Prepaid && l.TermID == c.ID })
-		if c.Currency == s.Currency && (used || taken < granted && !c.EndsBefore(s.Period)) {
-			all = append(all, statement.Balance{ID: c.ID, Granted: bill.Micros(granted), From: c.From, Until: c.Until}.After(s.Period, bill.Micros(taken)))
-		}
-	}
-	slices.SortFunc(all, func(a, b statement.Balance) int { return cmp.Compare(a.ID, b.ID) })
-	return all, nil
 }
 
 // addReasons adds those of the adjustments, and then describes the statements.

@@ -2,13 +2,12 @@ package statements
 
 import (
 	"context"
-	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -27,17 +26,15 @@ type draft struct {
 }
 
 func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q CloseRequest) (*draft, error) {
-	d := &draft{CloseRequest: q.withDefaults(history, snap.ClusterID), warnings: []bill.Blocker{}}
-	earlier, err := earlierOpenMonths(ctx, snap, history, q.Month)
+	directory, err := readDirectory(ctx, snap, month.Options{})
 	if err != nil {
 		return nil, err
 	}
-	if d.directory, err = readDirectory(ctx, snap); err != nil {
+	d := &draft{CloseRequest: q.withDefaults(history, snap.ClusterID), directory: directory, warnings: []bill.Blocker{}}
+	earlier, err := d.loader.OpenMonths(ctx, q.Month)
+	if err != nil {
 		return nil, err
 	}
-	earlier = append(earlier, d.contracts.MinimumMonths(q.Month.Start())...)
-	slices.SortFunc(earlier, time.Time.Compare)
-	earlier = slices.CompactFunc(earlier, time.Time.Equal)
 	reader := store.ChargeReader{Snapshot: snap, Priced: true}
 	charges, err := reader.Checked().Month(ctx, q.Month, nil)
 	if err != nil {
@@ -68,34 +65,36 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 	}
 	d.billed = charges
 	d.cutoffs = spansOf(charges, isFinal)
-	months, err := d.monthsToSettle(ctx, snap)
+	settled, err := d.loader.Close(ctx, month.Closing{
+		Month: d.Month, Versions: d.versions, Charges: charges, Adjustments: adjustmentLines(adjustments),
+		Cutoffs: d.cutoffs.lastHours(), AssumedCurrency: d.AssumeCurrency,
+	})
 	if err != nil {
 		return err
 	}
-	if months, err = d.attachContracts(ctx, snap, months, charges); err != nil {
+	d.warnOfDroppedIdle(settled.DroppedIdle)
+	if err := d.warnOfUnappliedContracts(ctx, snap, settled.DroppedContracts); err != nil {
 		return err
 	}
-	settled, err := settlement.Settle(recordedLines(charges, adjustments, d.AssumeCurrency), months...)
-	if err != nil {
-		return err
-	}
-	d.noteIdle(months, settled)
-	d.noteContracts(settled)
+	d.noteIdle(settled.Result)
+	d.noteContracts(settled.Result)
 	entries, err := d.entries(ctx, settled.Lines, d.Month)
 	if err != nil {
 		return err
 	}
-	d.statements, err = statement.Build(entries)
+	if d.statements, err = statement.Build(entries); err != nil {
+		return err
+	}
 	for i := range d.statements {
 		s := &d.statements[i]
 		s.Period = d.Month
 		s.Issuer = d.Issuer
 		s.IssuerDetails = d.IssuerDetails
-		if account := d.contracts.Account(s.AccountUID); account != nil {
+		if account := d.loader.Account(s.AccountUID); account != nil {
 			s.BillTo = account.BillTo
 		}
 	}
-	return err
+	return nil
 }
 
 // issue numbers the statements in place, continuing after lastSerial, and stores the draft.

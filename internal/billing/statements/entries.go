@@ -3,7 +3,7 @@ package statements
 import (
 	"context"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -15,23 +15,27 @@ import (
 type directory struct {
 	versions      map[int64]*bill.Version
 	namespaceUIDs map[string]statement.Optional // By Subscription uid.
-	contracts     *report.Contracts
+	loader        *month.Loader
 }
 
-func readDirectory(ctx context.Context, snap *store.Snapshot) (directory, error) {
+func readDirectory(ctx context.Context, snap *store.Snapshot, options month.Options) (directory, error) {
 	versions, err := snap.Versions(ctx, nil)
 	if err != nil {
 		return directory{}, err
 	}
-	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}}
-	if d.contracts, err = report.NewContracts(ctx, snap, nil); err != nil {
+	loader, err := month.NewLoader(ctx, snap, options)
+	if err != nil {
 		return directory{}, err
 	}
 	bound, err := query[struct{ UID, AccountUID string }](ctx, snap, "the accounts", sqlFile("accounts"), nil)
+	if err != nil {
+		return directory{}, err
+	}
+	d := directory{versions: versions, namespaceUIDs: map[string]statement.Optional{}, loader: loader}
 	for _, b := range bound {
 		d.namespaceUIDs[b.UID] = statement.Optional(b.AccountUID)
 	}
-	return d, err
+	return d, nil
 }
 
 // entries addresses the lines that are billed in a month to their accounts.
@@ -45,10 +49,10 @@ func (d directory) entries(ctx context.Context, lines []settlement.Line, billed 
 		e.TermID = l.TermID
 		e.Currency = l.Currency
 		e.Amount = l.Amount
-		account := d.contracts.Account(l.AccountUID)
-		if account == nil && d.contracts != nil {
+		account := d.loader.Account(l.AccountUID)
+		if account == nil {
 			var err error
-			if account, err = d.contracts.Addressee(ctx, l.UID, l.Period, billed); err != nil {
+			if account, err = d.loader.Addressee(ctx, l.UID, l.Period, billed); err != nil {
 				return nil, err
 			}
 		}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -42,7 +41,7 @@ type IdleCost struct {
 
 // An idleSharing is what a close stores about idle cost.
 type idleSharing struct {
-	totals  settlement.IdleTotals // Of the month that is closed.
+	totals  settlement.IdleResult // Of the month that is closed.
 	records []settlement.Record
 	awaited []time.Time
 	shares  []statement.Adjustment
@@ -52,64 +51,33 @@ func idleMonth(snap *store.Snapshot, month bill.Month) postgres.IdleMonth {
 	return postgres.IdleMonth{DB: snap.Tx, ClusterID: snap.ClusterID, Month: month}
 }
 
-// monthsToSettle returns the closed months that have changed and then the draft's month,
-// each through the cut-offs, which must be set. It returns none if no Offering shares idle cost.
-func (d *draft) monthsToSettle(ctx context.Context, snap *store.Snapshot) ([]settlement.Month, error) {
-	settler, err := report.NewSettler(ctx, snap, nil, d.versions)
-	if settler == nil {
-		return nil, err
-	}
-	months, dropped, err := settler.Changed(ctx)
-	if err != nil {
-		return nil, err
-	}
+func (d *draft) warnOfDroppedIdle(dropped []bill.Month) {
 	for _, month := range dropped {
 		d.warnings = append(d.warnings, bill.Blocker{
 			Reason: ReasonIdleHoursMissing, Subject: month.String(),
 			Message: "This closed month has changed, but retention has dropped its charges, so its idle shares stay as they are.",
 		})
 	}
-	current, err := settler.Current(ctx, d.Month)
-	if err != nil {
-		return nil, err
-	}
-	through, err := d.through(ctx, snap)
-	months = append(months, current)
-	for i := range months {
-		months[i].Through = through
-	}
-	return months, err
-}
-
-// through returns the last hour of each Subscription that this close or an earlier one bills.
-func (d *draft) through(ctx context.Context, snap *store.Snapshot) (map[string]time.Time, error) {
-	through, err := snap.Cutoffs(ctx, d.Month)
-	for uid, billed := range d.cutoffs {
-		through[uid] = billed.last
-	}
-	return through, err
 }
 
 // noteIdle sets d.idle from a settlement, and gives its new lines their adjustment id.
-func (d *draft) noteIdle(months []settlement.Month, settled settlement.Result) {
-	for i, totals := range settled.Idle {
-		if months[i].Charges == nil {
-			continue
-		}
-		if totals.Period == d.Month {
+func (d *draft) noteIdle(settled settlement.Result) {
+	for _, totals := range settled.Idle {
+		month := totals.Record.Period.Month()
+		if month == d.Month {
 			d.idle.totals = totals
 			if !totals.Shared() {
 				continue
 			}
 		}
-		d.idle.records = append(d.idle.records, months[i].Record)
+		d.idle.records = append(d.idle.records, totals.Record)
 		for _, start := range totals.Missing {
-			if !slices.ContainsFunc(months[i].Hours, func(h idle.Hour) bool { return h.Start.Equal(start) }) {
+			if !slices.ContainsFunc(totals.Record.Hours, func(h idle.Hour) bool { return h.Start.Equal(start) }) {
 				d.idle.awaited = append(d.idle.awaited, start)
 			}
 		}
 		if len(totals.Missing) > 0 {
-			d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonIdleHoursMissing, Subject: totals.Period.String(), Message: fmt.Sprintf(
+			d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonIdleHoursMissing, Subject: month.String(), Message: fmt.Sprintf(
 				"The idle cost of %s is not stored, or not at a known rate, so it is not shared. Check that the CostJob sets collectIdle.",
 				collection.DescribeHours(totals.Missing))})
 		}
@@ -138,7 +106,7 @@ func (s idleSharing) report() *IdleReport {
 	if !s.totals.Shared() {
 		return nil
 	}
-	return newIdleReport(s.totals.Period, s.totals.Pools, len(s.totals.Missing), s.shares)
+	return newIdleReport(s.totals.Record.Period.Month(), s.totals.Pools, len(s.totals.Missing), s.shares)
 }
 
 // storedIdleReport returns the report of a closed month, or nil if it has none.

@@ -7,13 +7,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// recordedLines converts charges and adjustments into the input of a settlement. Charges
-// without a currency get assumedCurrency, or bill.UnknownCurrency.
-func recordedLines(charges []chargeSum, adjustments []statement.Adjustment, assumedCurrency string) []settlement.Line {
-	lines := make([]settlement.Line, 0, len(charges)+len(adjustments))
-	for i := range charges {
-		lines = append(lines, charges[i].Line(assumedCurrency))
-	}
+// adjustmentLines converts booked adjustments into the lines of a settlement.
+func adjustmentLines(adjustments []statement.Adjustment) []settlement.Line {
+	lines := make([]settlement.Line, 0, len(adjustments))
 	for _, a := range adjustments {
 		lines = append(lines, settlement.Line{
 			Kind: a.Kind, UID: a.UID, VersionID: a.VersionID, Period: a.Period, Meter: a.Source(), AdjustmentID: a.ID,

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -143,73 +143,46 @@ func (r *rerating) prepare(ctx context.Context, snap *store.Snapshot) (rows []st
 // shares and contracts. Those of an open month are not booked yet, so the close will take the
 // re-rating into account.
 func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []settlement.Line, corrected whatif.Corrected) (rows []statement.Adjustment, err error) {
-	history, err := snap.Closes(ctx)
+	options, err := r.Prices.LoaderOptions()
 	if err != nil {
 		return nil, err
 	}
-	contracts, err := r.Prices.Contracts(ctx, snap.Cluster())
+	loader, err := month.NewLoader(ctx, snap.Cluster(), options)
 	if err != nil {
 		return nil, err
 	}
-	terms, err := r.contractDifference(ctx, snap, contracts, history, slices.Concat(lines, corrected.Idle), corrected)
+	terms, err := loader.ContractChange(ctx, r.Month, month.Proposal{Layer: corrected.Layer, Lines: slices.Concat(lines, corrected.Idle)})
+	if err != nil {
+		return nil, err
+	}
 	switch {
-	case history.Closed(r.Month):
+	case loader.Closes().Closed(r.Month):
 		lines = slices.Concat(lines, corrected.Idle, terms)
 	case len(lines) == 0 && len(corrected.Idle) > 0:
 		r.warn(fmt.Sprintf("these prices change only idle shares, which are not booked yet; run this again when %s is closed", r.Month))
 	case len(lines) == 0 && len(terms) > 0:
 		r.warn(fmt.Sprintf("these prices change only monthly terms, which are not booked yet; run this again when %s is closed", r.Month))
 	default:
-		for _, l := range corrected.Idle {
-			err = errors.Join(err, r.idleChange.Add(l.Currency, bill.Micros(l.Amount)))
+		if r.idleChange, err = sumLines(corrected.Idle); err != nil {
+			return nil, err
 		}
-		for _, l := range terms {
-			err = errors.Join(err, r.contractChange.Add(l.Currency, bill.Micros(l.Amount)))
-		}
-	}
-	for _, l := range lines {
-		rows = append(rows, contractAdjustment(contracts, l))
-	}
-	return rows, err
-}
-
-// contractDifference returns what the new lines and terms add to the month's contracts.
-func (r *rerating) contractDifference(
-	ctx context.Context, snap *store.Snapshot, contracts *report.Contracts, history store.Closes, lines []settlement.Line, corrected whatif.Corrected,
-) (difference []settlement.Line, err error) {
-	if contracts == nil {
-		return nil, nil
-	}
-	q := report.MonthQuery{Period: r.Month}
-	if history.Closed(r.Month) {
-		if q.Through, err = snap.Cutoffs(ctx, history.Last()); err != nil {
+		if r.contractChange, err = sumLines(terms); err != nil {
 			return nil, err
 		}
 	}
-	month, err := contracts.Month(ctx, q)
-	if err != nil {
-		return nil, err
+	for _, l := range lines {
+		rows = append(rows, contractAdjustment(loader, l))
 	}
-	before, beforeErr := settlement.Settle(nil, settlement.Month{Contract: month})
-	after, err := settlement.Settle(nil, settlement.Month{Contract: contracts.Propose(month, corrected.Layer, lines)})
-	if err = cmp.Or(beforeErr, err); err != nil {
-		return nil, err
-	}
-	if difference, err = settlement.Difference(after.Lines, before.Lines); err != nil || !history.Closed(r.Month) {
-		return difference, err
-	}
-	// Other changes may await the next close. A draw must fit the credit all the same.
-	for i := range difference {
-		if l := &difference[i]; l.Kind == statement.Prepaid && l.Amount < 0 {
-			due := slices.IndexFunc(after.Lines, func(d settlement.Line) bool { return d.Kind == statement.Prepaid && d.Credit() == l.Credit() })
-			if due < 0 {
-				l.Amount = 0
-				continue
-			}
-			l.Amount = min(0, max(l.Amount, after.Lines[due].Amount))
+	return rows, nil
+}
+
+func sumLines(lines []settlement.Line) (sums bill.Sums, _ error) {
+	for _, l := range lines {
+		if err := sums.Add(l.Currency, bill.Micros(l.Amount)); err != nil {
+			return nil, err
 		}
 	}
-	return slices.DeleteFunc(difference, func(l settlement.Line) bool { return l.Amount == 0 }), nil
+	return sums, nil
 }
 
 // warnIfIncomplete warns if more of the selected hours will become final at the old prices.
@@ -236,7 +209,7 @@ func (r *rerating) differences(ctx context.Context, snap *store.Snapshot, correc
 	if err != nil {
 		return nil, err
 	}
-	booked := slices.DeleteFunc(recordedLines(nil, earlier, ""), func(l settlement.Line) bool {
+	booked := slices.DeleteFunc(adjustmentLines(earlier), func(l settlement.Line) bool {
 		return !slices.Contains(corrected.Covered[l.UID].Meters, l.Meter)
 	})
 	return settlement.Difference(corrected.Differences, booked)

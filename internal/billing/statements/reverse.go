@@ -114,7 +114,7 @@ func (q ReverseRequest) waiveIdle(ctx context.Context, snap *store.Snapshot, mon
 	if err != nil {
 		return nil, err
 	}
-	lines, err := settlement.Difference(nil, recordedLines(nil, booked, ""))
+	lines, err := settlement.Difference(nil, adjustmentLines(booked))
 	rows := make([]statement.Adjustment, len(lines))
 	for i, l := range lines {
 		rows[i] = adjustmentOf(l)

@@ -67,6 +67,15 @@ func (s spans) columns() Hours {
 	return h
 }
 
+// lastHours returns the last hour of each span, by Subscription uid.
+func (s spans) lastHours() map[string]time.Time {
+	last := make(map[string]time.Time, len(s))
+	for uid, each := range s {
+		last[uid] = each.last
+	}
+	return last
+}
+
 func (s spans) list() []postgres.Cutoff {
 	all := make([]postgres.Cutoff, 0, len(s))
 	for _, uid := range slices.Sorted(maps.Keys(s)) {

@@ -26,7 +26,7 @@ func (c closeCheck) checkDetails(ctx context.Context, snap *store.Snapshot, d di
 	if err != nil {
 		return err
 	}
-	drawn, err := drawnThrough(ctx, snap, c.Period)
+	drawn, err := snap.Drawn(ctx, c.Period)
 	if err != nil {
 		return err
 	}

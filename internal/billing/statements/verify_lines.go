@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -39,7 +40,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 	if err != nil {
 		return err
 	}
-	d, err := readDirectory(ctx, snap)
+	d, err := readDirectory(ctx, snap, month.Options{AsOf: c.Period})
 	if err != nil {
 		return err
 	}
@@ -53,8 +54,8 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 			excess[id] = billed[id]
 		}
 	}
-	d.contracts.AsOf(c.Period)
-	entries, err := d.entries(ctx, recordedLines(charges, adjustments, c.AssumedCurrency), c.Period)
+	booked := adjustmentLines(adjustments)
+	entries, err := d.entries(ctx, append(store.Lines(charges, c.AssumedCurrency), booked...), c.Period)
 	if err != nil {
 		return err
 	}
@@ -72,7 +73,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 	if c.FormatVersion == statement.MonthlyIdleFormat {
 		err = c.checkMonthlyIdle(ctx, snap, cutoffs, adjustments, dropped)
 	} else {
-		err = errors.Join(c.checkSettlements(ctx, snap, d, adjustments), c.checkContracts(ctx, snap, d, adjustments), c.checkDetails(ctx, snap, d, charges, dropped))
+		err = errors.Join(c.checkSettlements(ctx, snap, d, booked), c.checkDetails(ctx, snap, d, charges, dropped))
 	}
 	slices.Sort(c.result.Differences[first:])
 	return err
@@ -93,12 +94,16 @@ func (c closeCheck) readCharges(ctx context.Context, snap *store.Snapshot, bille
 		return nil, nil, err
 	}
 	retained := spansOf(charges, isFinal)
-	hasRows := map[[2]string]bool{}
+	type monthOf struct {
+		uid   string
+		month bill.Month
+	}
+	hasRows := map[monthOf]bool{}
 	for _, sum := range charges {
-		hasRows[[2]string{sum.UID, bill.MonthOf(sum.First).String()}] = true
+		hasRows[monthOf{sum.UID, bill.MonthOf(sum.First)}] = true
 	}
 	return charges, func(l statement.LineKey) bool {
 		hours, hasCutoff := billed[l.UID]
-		return l.Kind == statement.Charge && hasCutoff && (!hasRows[[2]string{l.UID, l.Period.String()}] || retained[l.UID].first.After(hours.first))
+		return l.Kind == statement.Charge && hasCutoff && (!hasRows[monthOf{l.UID, l.Period}] || retained[l.UID].first.After(hours.first))
 	}, nil
 }

@@ -3,77 +3,70 @@ package statements
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math/big"
 	"slices"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // checkSettlements settles each month again from the inputs that the close stored. Nothing
-// may remain to be booked. It skips a month whose charges retention has dropped.
-func (c closeCheck) checkSettlements(ctx context.Context, snap *store.Snapshot, d directory, adjustments []statement.Adjustment) error {
-	const sql = "SELECT settlements FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period"
-	records, err := postgres.One[[]settlement.Record](ctx, snap.Tx, snap.Query("the settlements", sql, pgx.NamedArgs{"period": c.Period.Start()}))
+// may remain to be booked. billed are the adjustments on the statements.
+func (c closeCheck) checkSettlements(ctx context.Context, snap *store.Snapshot, d directory, billed []settlement.Line) error {
+	subs := month.Subscriptions{Versions: d.versions}
+	if c.uid != "" {
+		subs.UIDs = []string{c.uid}
+	}
+	settled, err := d.loader.Recorded(ctx, subs, billed)
 	if err != nil {
 		return err
 	}
-	for _, a := range adjustments {
-		month := a.Period
-		if a.ID == idle.ID(c.Period) && !slices.ContainsFunc(records, func(r settlement.Record) bool { return r.Period.From.Equal(month.Start()) }) {
-			records = append(records, settlement.Record{Period: month.Period()})
+	for _, l := range settled.Lines {
+		if l.Kind == statement.Idle {
+			c.reportShare(l, settled.Idle)
+		} else {
+			c.reportContractLine(l, d)
 		}
 	}
-	if len(records) == 0 {
-		return nil
-	}
-	var uids []string
-	if c.uid != "" {
-		uids = []string{c.uid}
-	}
-	settler, err := report.NewSettler(ctx, snap, uids, d.versions)
-	if settler == nil {
-		return err
-	}
-	for _, record := range records {
-		month, err := settler.Recorded(ctx, record, c.Period)
-		if _, dropped := errors.AsType[*bill.RefusalError](err); dropped {
-			continue
-		}
-		if err == nil {
-			err = c.checkSettlement(month)
-		}
-		if err == nil {
-			err = c.checkHours(ctx, snap, record)
-		}
-		if err != nil {
+	for _, result := range settled.Idle {
+		if err := c.checkHours(ctx, snap, result.Record); err != nil {
 			return err
+		}
+	}
+	if c.detailed() {
+		for _, result := range settled.Contracts {
+			c.checkContractDetails(result)
 		}
 	}
 	return nil
 }
 
-func (c closeCheck) checkSettlement(month settlement.Month) error {
-	settled, err := settlement.Settle(nil, month)
-	for _, l := range settled.Lines {
-		var booked int64
-		for _, b := range month.Booked {
-			if b.UID == l.UID && b.Meter == l.Meter && b.Currency == l.Currency {
-				booked += int64(b.Amount)
+// reportShare reports an idle share that is due and not booked.
+func (c closeCheck) reportShare(l settlement.Line, results []settlement.IdleResult) {
+	var booked money.Micros
+	for _, result := range results {
+		for _, b := range result.Booked {
+			if b.Period == l.Period && b.UID == l.UID && b.Meter == l.Meter && b.Currency == l.Currency {
+				booked += b.Amount
 			}
 		}
-		c.reportf("idle share of %s, %s of %s in %s: booked %d micros, should be %d", l.UID, l.Meter, l.Period, l.Currency, booked, booked+int64(l.Amount))
 	}
-	return err
+	c.reportf("idle share of %s, %s of %s in %s: booked %d micros, should be %d", l.UID, l.Meter, l.Period, l.Currency, booked, booked+l.Amount)
+}
+
+// reportContractLine reports a line of a contract that is due and not booked. With --subscription,
+// the lines of accounts are skipped, because their other Subscriptions were not read.
+func (c closeCheck) reportContractLine(l settlement.Line, d directory) {
+	if c.uid != "" && (l.UID != c.uid || l.AccountUID != "") {
+		return
+	}
+	payer := cmp.Or(l.UID, contractAdjustment(d.loader, l).AccountName, l.AccountUID)
+	c.reportf("%s of %s, %s in %s: %d micros more should be booked", contractReason(l), payer, l.Period, l.Currency, l.Amount)
 }
 
 // checkHours compares the stored inputs with their sources. Charges can become final after

@@ -7,8 +7,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
 // Accounts returns the newest version of each BillingAccount, including deleted ones, in the
@@ -59,4 +63,24 @@ func (s *Snapshot) WithoutAccounts(ctx context.Context) (*Snapshot, error) {
 	limited := *s
 	limited.Scope.Namespaces, err = postgres.All[string](ctx, s.Tx, s.Query("the namespaces", "SELECT DISTINCT namespace FROM subscriptions WHERE cluster_id = @cluster_id", nil))
 	return &limited, err
+}
+
+// Drawn returns what is booked against each prepaid credit for the statements through a month,
+// or for all statements, including future ones, if the month is zero. It ignores the scope.
+func (s *Snapshot) Drawn(ctx context.Context, through bill.Month) (contract.Balances, error) {
+	type row struct {
+		contract.CreditKey
+
+		Amount money.Micros
+	}
+	args := pgx.NamedArgs{"before": nil}
+	if !through.IsZero() {
+		args["before"] = through.End()
+	}
+	drawn := contract.Balances{}
+	err := postgres.Each(ctx, s.Tx, s.Query("the credits", sqlFile("drawn_credits"), args), func(r *row) error {
+		drawn[r.CreditKey] = r.Amount
+		return nil
+	})
+	return drawn, err
 }

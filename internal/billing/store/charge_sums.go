@@ -49,6 +49,15 @@ func (c *ChargeSum) Line(assumedCurrency string) settlement.Line {
 	return l
 }
 
+// Lines converts each sum with [ChargeSum.Line].
+func Lines(sums []ChargeSum, assumedCurrency string) []settlement.Line {
+	lines := make([]settlement.Line, len(sums))
+	for i := range sums {
+		lines[i] = sums[i].Line(assumedCurrency)
+	}
+	return lines
+}
+
 // A ChargeReader adds up charges regardless of the Snapshot's scope.
 type ChargeReader struct {
 	Snapshot *Snapshot

@@ -39,8 +39,13 @@ func (c Closes) Last() bill.Month {
 	return c[len(c)-1].Period
 }
 
-// FirstOpen returns the start of the month after the last close, or the zero time.
-func (c Closes) FirstOpen() time.Time { return c.Last().End() }
+// FirstOpen returns the month after the last close, or the zero Month if none is closed.
+func (c Closes) FirstOpen() bill.Month {
+	if len(c) == 0 {
+		return 0
+	}
+	return c.Last().Next()
+}
 
 // Closed reports whether a month is closed.
 func (c Closes) Closed(month bill.Month) bool { return month <= c.Last() }
@@ -59,7 +64,7 @@ func (c Closes) Covering(month bill.Month) Close {
 // open, or else the first open one.
 func (c Closes) BillingMonth(month bill.Month) bill.Month {
 	if c.Closed(month) {
-		return c.Last().Next()
+		return c.FirstOpen()
 	}
 	return month
 }
@@ -92,7 +97,7 @@ func (s *Snapshot) Closed(ctx context.Context, p bill.Period) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return !p.To.After(closes.FirstOpen()), nil
+	return !p.To.After(closes.Last().End()), nil
 }
 
 // Cutoffs returns the last hour of each Subscription that the closes through a month billed.

@@ -26,11 +26,17 @@ type Rerating struct {
 // Reratings returns those of a month that are in effect, oldest first.
 func (s *Snapshot) Reratings(ctx context.Context, month bill.Month) ([]Rerating, error) {
 	all, err := s.AllReratings(ctx, month)
-	if err != nil || len(all) == 0 {
+	if err != nil {
 		return nil, err
 	}
+	if len(all) == 0 {
+		return nil, nil
+	}
 	undo, err := s.Reversals(ctx)
-	return slices.DeleteFunc(all, func(r Rerating) bool { return undo.Voids(r.ID) }), err
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(all, func(r Rerating) bool { return undo.Voids(r.ID) }), nil
 }
 
 // AllReratings is like Reratings, but includes those that were reversed.

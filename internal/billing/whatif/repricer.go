@@ -11,7 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/report"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -32,8 +32,10 @@ type repricer struct {
 	usage    *usageMatcher
 	acc      charge.Accumulator
 
-	settler          *report.Settler // Nil unless the result includes idle shares.
-	countsQuantities bool            // Any Subscription shares idle cost.
+	loader *month.Loader
+
+	sharesIdle       bool // A selected Subscription shares idle cost.
+	countsQuantities bool // Any Subscription does.
 
 	// countsBilled makes totals include the quantities of built-in meters. That is slower,
 	// and only re-ratings and monthly terms need them.
@@ -73,10 +75,13 @@ func newRepricer(ctx context.Context, s *store.Snapshot, q Request, proposal *re
 	if err != nil {
 		return nil, err
 	}
-	var sharing []string
+	options, err := q.Prices.LoaderOptions()
+	if err != nil {
+		return nil, err
+	}
 	for name, o := range proposal.Offerings {
 		if o.Terms.ShareIdle {
-			sharing = append(sharing, name)
+			options.ProposedSharing = append(options.ProposedSharing, name)
 		}
 	}
 	r := &repricer{
@@ -84,12 +89,21 @@ func newRepricer(ctx context.Context, s *store.Snapshot, q Request, proposal *re
 		booksUsed: map[int64]bool{}, newlyMetered: map[time.Time]bool{}, totals: totals{}, customBooks: meterSet{}, addedMeters: meterSet{},
 		countsBilled: in.monthly || slices.ContainsFunc(slices.Collect(maps.Values(q.Prices.Offerings)), hasMonthlyTerms),
 	}
-	// The quantities of the selected Subscriptions affect the shares of all others.
-	r.settler, err = report.NewSettler(ctx, s, in.uids, in.properties, sharing...)
-	if r.countsQuantities = r.settler != nil; err == nil && !r.countsQuantities && in.uids != nil {
-		r.countsQuantities, err = report.SharesIdle(ctx, s)
+	if r.loader, err = month.NewLoader(ctx, s, options); err != nil {
+		return nil, err
 	}
-	return r, err
+	if r.sharesIdle, err = r.loader.SharesIdle(ctx, r.selected()); err != nil {
+		return nil, err
+	}
+	r.countsQuantities = r.sharesIdle
+	if r.sharesIdle || in.uids == nil {
+		return r, nil
+	}
+	// The quantities of the selected Subscriptions affect the shares of all others.
+	if r.countsQuantities, err = r.loader.ClusterSharesIdle(ctx); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 // run reprices the sources of each Subscription in p under layers, oldest first.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -109,13 +110,13 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 	if len(layer.Covered) == 0 {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("the file sets no price of a selected Subscription with final hours in %s; check --period", c.Hours))
 	}
-	if r.settler == nil {
-		return result, nil
+	idle, err := r.loader.IdleChange(ctx, c.Month, r.selected(), month.Proposal{Layer: layer, Quantities: r.quantities})
+	if err != nil {
+		return Corrected{}, err
 	}
-	idle, warnings, err := r.idleDifference(ctx, c.Month)
-	result.Idle = idle
-	result.Warnings = append(result.Warnings, warnings...)
-	return result, err
+	result.Idle = idle.Lines
+	result.Warnings = append(result.Warnings, missingIdleWarning(idle.Missing)...)
+	return result, nil
 }
 
 // requireFinalUsage refuses to give a meter to a fee-only Subscription for provisional

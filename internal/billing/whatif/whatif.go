@@ -12,7 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
 // A Request selects the charges to reprice.
@@ -66,29 +65,23 @@ func Compute(ctx context.Context, s *store.Snapshot, q Request) (Result, error) 
 
 // compare sums the period at both prices, with all steps of the settlement if it is a month.
 func (r *repricer) compare(ctx context.Context, q Request) (warnings []string, err error) {
-	contracts, err := q.Prices.Contracts(ctx, r.snapshot)
-	if err == nil && slices.Contains(q.By, bill.ByAccount) {
-		err = r.nameAccounts(ctx, contracts, q.Period)
+	if slices.Contains(q.By, bill.ByAccount) {
+		if err := r.nameAccounts(ctx, q.Period.LastMonth()); err != nil {
+			return nil, err
+		}
 	}
-	if err != nil {
-		return nil, err
+	if q.Period.IsMonth() {
+		if err := r.run(ctx, q.Period, []*rerating.Layer{r.proposal}); err != nil {
+			return nil, err
+		}
+		return r.addSettlement(ctx, q.Period.Month())
 	}
-	if r.settler != nil && !q.Period.IsMonth() {
-		r.settler = nil
+	if r.sharesIdle {
 		r.countsQuantities = false
-		warnings = []string{"idle shares are not included; only what-if for a whole month shows how they would change"}
+		warnings = append(warnings, "idle shares are not included; only what-if for a whole month shows how they would change")
 	}
-	if contracts != nil && !q.Period.IsMonth() {
-		contracts = nil
+	if r.loader.HasContracts() {
 		warnings = append(warnings, "monthly terms and contracts are not included; only what-if for a whole month applies them")
 	}
-	err = r.run(ctx, q.Period, []*rerating.Layer{r.proposal})
-	var idle [sides][]settlement.Line
-	if err == nil && r.settler != nil {
-		idle, warnings, err = r.addIdleShares(ctx, q.Period.Month())
-	}
-	if err == nil && contracts != nil {
-		err = r.addContracts(ctx, contracts, q.Period.Month(), idle)
-	}
-	return warnings, err
+	return warnings, r.run(ctx, q.Period, []*rerating.Layer{r.proposal})
 }

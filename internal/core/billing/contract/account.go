@@ -1,6 +1,7 @@
 // Package contract holds the rules of monthly terms and BillingAccounts: which account a
-// Subscription belongs to, what a month's quantity weighs, which discount applies and how
-// prepaid credits are drawn. Its types decode the JSON of the API's specs.
+// Subscription belongs to, which terms a re-rating replaces, what a month's quantity weighs,
+// which discount and minimum apply, and how prepaid credits are drawn and what is left of them.
+// Its types decode the JSON of the API's specs.
 package contract
 
 import (
@@ -79,12 +80,6 @@ func (s Sum) Micros() (money.Micros, error) {
 	return money.Floor(exact.Mul(exact, big.NewRat(money.PerUnit, 1)))
 }
 
-// A Minimum is the least that a month costs after discounts.
-type Minimum struct {
-	Months
-	Sum
-}
-
 // A Budget is the amount planned for a month. Thresholds are percentages of it.
 type Budget struct {
 	Sum
@@ -124,24 +119,4 @@ func (a *Account) Discount(source meter.Name) *Discount {
 // ExistedAtEndOf reports whether the account existed when a month ended.
 func (a *Account) ExistedAtEndOf(month bill.Month) bool {
 	return a.CreatedAt.Before(month.End()) && (a.DeletedAt.IsZero() || !a.DeletedAt.Before(month.End()))
-}
-
-// OwesMinimum reports whether the minimum is due for a month in which the account has no charges.
-func (a *Account) OwesMinimum(month bill.Month) bool {
-	return a.Minimum != nil && a.Minimum.Contains(month) && a.ExistedAtEndOf(month)
-}
-
-// A Record holds the inputs of a month's contracts that can change later. A close stores its
-// JSON, and the month is settled again on the same terms.
-type Record struct {
-	Period   bill.Period `json:"period"`
-	Accounts []Account   `json:"accounts"` // As [Account.During] returns them.
-
-	// Members maps Subscription uids to account uids, or to "" for those without an account.
-	Members map[string]string `json:"members"`
-
-	// Namespaces identify those of the Subscriptions that share monthly terms without an account.
-	Namespaces map[string]string `json:"namespaces,omitempty"`
-
-	Reratings []string `json:"reratings"` // The ids of those in effect, oldest first.
 }

@@ -25,6 +25,11 @@ type Credit struct {
 // A CreditKey identifies a credit across versions of its account.
 type CreditKey struct{ AccountUID, ID, Currency string }
 
+// Key returns the key of the credit in an account.
+func (c Credit) Key(accountUID string) CreditKey {
+	return CreditKey{AccountUID: accountUID, ID: c.ID, Currency: c.Currency}
+}
+
 // Draw returns what each credit pays of the amounts owed per meter, in one currency. In
 // order, each pays as much as it can, up to its Available amount and until total is paid. An
 // earlier credit leaves to a later one the meters that only it may pay.
@@ -40,8 +45,8 @@ func Draw(credits []Credit, owed map[meter.Name]money.Micros, total money.Micros
 			if amount == 0 {
 				break
 			}
-			drawn[i] = drawn[i] + amount
-			total = total - amount
+			drawn[i] += amount
+			total -= amount
 		}
 	}
 	return drawn

@@ -1,125 +1,162 @@
 package contract
 
 import (
-	"cmp"
-	"maps"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-// A Selector is a Kubernetes label selector, except that an empty one matches nothing.
-type Selector struct {
-	MatchLabels      map[string]string `json:"matchLabels,omitempty"`
-	MatchExpressions []Requirement     `json:"matchExpressions,omitempty"`
+// A Record holds the inputs of a month's contracts that can change later. A close stores its
+// JSON, and the month is settled again on the same terms.
+type Record struct {
+	Period   bill.Period `json:"period"`   // A whole month.
+	Accounts []Account   `json:"accounts"` // As [Account.During] returns them.
+
+	// Members maps Subscription uids to account uids, or to "" for those without an account.
+	Members map[string]string `json:"members"`
+
+	// Namespaces identify those of the Subscriptions that share monthly terms without an account.
+	Namespaces map[string]string `json:"namespaces,omitempty"`
+
+	Reratings []string `json:"reratings"` // The ids of those in effect, oldest first.
 }
 
-// A Requirement is an entry of matchExpressions. One with an unknown operator is never met.
-type Requirement struct {
-	Key      string   `json:"key"`
-	Operator string   `json:"operator"`
-	Values   []string `json:"values,omitempty"`
+// A Membership says which account each Subscription belongs to in one month. It decides a
+// Subscription's account when first asked, because a close must record, and can be blocked by,
+// only the Subscriptions that it bills.
+type Membership struct {
+	month     bill.Month
+	record    Record
+	closed    bool
+	parties   *Parties
+	index     Index
+	conflicts map[string][]*Account // By Subscription uid.
 }
 
-// Matches reports whether labels meet the selector.
-func (s Selector) Matches(labels map[string]string) bool {
-	for key, want := range s.MatchLabels {
-		if value, has := labels[key]; !has || value != want {
-			return false
-		}
-	}
-	unmet := slices.ContainsFunc(s.MatchExpressions, func(r Requirement) bool { return !r.met(labels) })
-	return !unmet && len(s.MatchLabels)+len(s.MatchExpressions) > 0
+// departedYears is how long after its deletion an account is considered for a month. It can
+// still have Subscriptions whose closing fee is due.
+const departedYears = 3
+
+// OpenMembership returns that of an open month, on the accounts' current terms.
+func OpenMembership(month bill.Month, accounts []Account, parties *Parties) *Membership {
+	return newMembership(month, Record{Accounts: accountsDuring(month, accounts)}, parties)
 }
 
-func (r Requirement) met(labels map[string]string) bool {
-	value, has := labels[r.Key]
-	switch r.Operator {
-	case "In":
-		return has && slices.Contains(r.Values, value)
-	case "NotIn":
-		return !has || !slices.Contains(r.Values, value)
-	case "Exists":
-		return has
-	}
-	return r.Operator == "DoesNotExist" && !has
+// RecordedMembership returns that of a closed month, on the terms that a close recorded.
+func RecordedMembership(month bill.Month, record Record, parties *Parties) *Membership {
+	m := newMembership(month, record, parties)
+	m.closed = true
+	return m
 }
 
-// A Candidate is a Subscription whose account is to be found. Nil labels are unknown.
-type Candidate struct {
-	InMonth       map[string]string // Its namespace's labels as last recorded in the month.
-	Latest        map[string]string // The same as they are now.
-	DeactivatedAt time.Time
+// SkippedMembership returns that of a month that the close of a later one has closed. Nothing
+// was due then, so no minimum applies.
+func SkippedMembership(month bill.Month, accounts []Account, parties *Parties) *Membership {
+	record := Record{Accounts: WithoutMinimums(accountsDuring(month, accounts))}
+	return RecordedMembership(month, record, parties)
 }
 
-// offboarding is how long a Subscription may outlive its account and still belong to it.
-// The objects of a deleted composite are removed in no particular order.
-const offboarding = time.Hour
-
-// An Index finds the accounts that select a namespace without testing all.
-type Index struct {
-	byLabel map[[2]string][]*Account // By one of their matchLabels.
-	others  []*Account
-}
-
-// NewIndex indexes accounts, which must not change afterwards.
-func NewIndex(accounts []Account) Index {
-	x := Index{byLabel: map[[2]string][]*Account{}}
-	uses := map[[2]string]int{}
+func accountsDuring(month bill.Month, accounts []Account) (during []Account) {
 	for i := range accounts {
 		a := &accounts[i]
-		if len(a.Selector.MatchLabels) == 0 {
-			x.others = append(x.others, a)
-			continue
+		if a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.Start()) {
+			during = append(during, a.During(month))
 		}
-		labels := a.Selector.MatchLabels
-		key := slices.MinFunc(slices.Collect(maps.Keys(labels)), func(p, q string) int { return uses[[2]string{p, labels[p]}] - uses[[2]string{q, labels[q]}] })
-		rarest := [2]string{key, labels[key]}
-		x.byLabel[rarest] = append(x.byLabel[rarest], a)
-		uses[rarest] = uses[rarest] + 1
 	}
-	return x
+	return during
 }
 
-// selecting returns the accounts that match labels, oldest first.
-func (x Index) selecting(labels map[string]string) []*Account {
-	if labels == nil {
-		return nil
+func newMembership(month bill.Month, record Record, parties *Parties) *Membership {
+	record.Period = month.Period()
+	if record.Members == nil {
+		record.Members = map[string]string{}
 	}
-	found := slices.Clone(x.others)
-	for key, value := range labels {
-		found = append(found, x.byLabel[[2]string{key, value}]...)
-	}
-	found = slices.DeleteFunc(found, func(a *Account) bool { return !a.Selector.Matches(labels) })
-	slices.SortFunc(found, func(a, b *Account) int { return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), cmp.Compare(a.UID, b.UID)) })
-	return found
+	return &Membership{month: month, record: record, parties: parties, index: NewIndex(record.Accounts), conflicts: map[string][]*Account{}}
 }
 
-// Accounts returns the accounts that a Subscription belongs to in a month, oldest first.
-// More than one is a conflict. They are the first that exist of:
-//
-//  1. those that select the month's labels and were created before the month or the Subscription ended;
-//  2. the newest deleted one that selects them and lasted until the month or the Subscription ended;
-//  3. the others that select them;
-//  4. those that select the latest labels.
-func (x Index) Accounts(c Candidate, month bill.Month) []*Account {
-	ended := !c.DeactivatedAt.IsZero()
-	var current, departed, later []*Account
-	for _, a := range x.selecting(c.InMonth) {
-		switch before := !ended || a.CreatedAt.Before(c.DeactivatedAt); {
-		case a.DeletedAt.IsZero() && before && a.CreatedAt.Before(month.End()):
-			current = append(current, a)
-		case a.DeletedAt.IsZero():
-			later = append(later, a)
-		case a.ExistedAtEndOf(month), ended && before && c.DeactivatedAt.Before(a.DeletedAt.Add(offboarding)):
-			departed = []*Account{a}
+// Record returns the month's accounts and members. It shares Members with m, so that the
+// record of a close also has the Subscriptions that were addressed after the settlement.
+// The caller must not change it.
+func (m *Membership) Record() Record { return m.record }
+
+// AccountOf returns the uid of a Subscription's account, or "", and records the answer. Of
+// several accounts it returns the oldest; see [Membership.Conflicts].
+func (m *Membership) AccountOf(uid string) string {
+	account, decided := m.record.Members[uid]
+	p := m.parties.byUID[uid]
+	if decided || p == nil || len(m.record.Accounts) == 0 {
+		return account
+	}
+	found := m.index.Accounts(m.parties.candidate(p, m.month), m.month)
+	if len(found) > 0 {
+		account = found[0].UID
+	}
+	if len(found) > 1 && !m.closed { // Recorded selectors cannot be corrected.
+		m.conflicts[uid] = found
+	}
+	m.record.Members[uid] = account
+	return account
+}
+
+// Addressee returns the uid of the account whose statement for m's month carries a
+// Subscription's amounts of the month concerned, or "". That is the account that it had in the
+// month concerned or, if none is recorded, the one that it has in m's.
+func (m *Membership) Addressee(uid string, concerned *Membership) string {
+	// The account of the month concerned is not decided here, because no close would record it.
+	if account := concerned.record.Members[uid]; account != "" {
+		return account
+	}
+	return m.AccountOf(uid)
+}
+
+// Members returns the uids of an account's Subscriptions, in no order.
+func (m *Membership) Members(accountUID string) (uids []string) {
+	for uid := range m.parties.byUID {
+		if m.AccountOf(uid) == accountUID {
+			uids = append(uids, uid)
 		}
 	}
-	for _, found := range [][]*Account{current, departed, later} {
-		if len(found) > 0 {
-			return found
+	return uids
+}
+
+// UnderContract returns the Subscriptions whose account has a discount, a minimum or a credit.
+// If selected is not nil, it considers only those.
+func (m *Membership) UnderContract(selected bill.Selection) []string {
+	hasTerms := map[string]bool{}
+	for i := range m.record.Accounts {
+		a := &m.record.Accounts[i]
+		if len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0 {
+			hasTerms[a.UID] = true
 		}
 	}
-	return slices.DeleteFunc(x.selecting(c.Latest), func(a *Account) bool { return !a.DeletedAt.IsZero() })
+	uids := []string{}
+	if len(hasTerms) == 0 {
+		return uids
+	}
+	for uid := range m.parties.byUID {
+		if selected.Has(uid) && hasTerms[m.AccountOf(uid)] {
+			uids = append(uids, uid)
+		}
+	}
+	return uids
+}
+
+// Conflicts returns, by namespace, the sorted names of the accounts that compete in any of the
+// months for a Subscription whose account was asked for.
+func Conflicts(months ...*Membership) map[string][]string {
+	conflicts := map[string][]string{}
+	for _, m := range months {
+		for uid, accounts := range m.conflicts {
+			namespace, _, _ := strings.Cut(m.parties.byUID[uid].namespace, "/")
+			for _, a := range accounts {
+				conflicts[namespace] = append(conflicts[namespace], a.Name)
+			}
+		}
+	}
+	for namespace, names := range conflicts {
+		slices.Sort(names)
+		conflicts[namespace] = slices.Compact(names)
+	}
+	return conflicts
 }

@@ -83,7 +83,8 @@ func (t Tiers) Reached(quantity decimal.Decimal) (parts []statement.Tier) {
 			if s.UpTo.Cmp(below) <= 0 {
 				continue
 			}
-			if part.UpTo = *s.UpTo; quantity.Cmp(part.UpTo) > 0 {
+			part.UpTo = *s.UpTo
+			if quantity.Cmp(part.UpTo) > 0 {
 				part.Quantity = part.UpTo.Sub(below)
 			}
 			below = part.UpTo

@@ -46,16 +46,16 @@ func (r ContractResult) Explain() Explanation {
 			key.source = l.Meter
 		}
 		e.due[key] += l.Amount
-		if l.Kind == statement.Discount {
-			e.bases[stepKey{kind: statement.Shortfall, payer: l.AccountUID, currency: l.Currency}] += l.Amount
-		}
 	}
 	for i := range r.Record.Accounts {
 		a := &r.Record.Accounts[i]
 		e.accounts[a.UID] = a
 		for _, l := range r.Owed[a.UID] {
-			e.bases[stepKey{kind: statement.Shortfall, payer: a.UID, currency: l.Currency}] += l.Amount
-			if d := a.Discount(l.Meter); d != nil {
+			if l.Kind.Step() < statement.Shortfall.Step() {
+				e.bases[stepKey{kind: statement.Shortfall, payer: a.UID, currency: l.Currency}] += l.Amount
+			}
+			d := a.Discount(l.Meter)
+			if d != nil && l.Kind.Step() < statement.Discount.Step() {
 				e.bases[stepKey{kind: statement.Discount, payer: a.UID, termID: d.ID, currency: l.Currency}] += l.Amount
 			}
 		}

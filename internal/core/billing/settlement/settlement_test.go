@@ -31,8 +31,8 @@ func cpuCharge(uid string, hour int, quantity int64) Charge {
 
 // twoHours have 100 micros of idle cost each. a, b and c are charged for 1, 1 and 2 cores in
 // both, and c does not share, so a and b owe 25 an hour.
-func twoHours() Month {
-	m := Month{Record: Record{Period: january.Period()}, Changes: map[string][]Change{}}
+func twoHours() *Idle {
+	m := &Idle{Record: Record{Period: january.Period()}, Changes: map[string][]Change{}}
 	for n := range 2 {
 		m.Hours = append(m.Hours, idle.Hour{Start: hourAt(n), Meter: meter.CPUHour, Cost: 100, Currency: "EUR", Measured: cores(4), Unbilled: cores(0), Billed: cores(4)})
 	}
@@ -67,43 +67,43 @@ func TestIdleStep(t *testing.T) {
 	}
 	toSevenCores := []Change{{Charge: cpuCharge("c", 1, 7), Billed: cores(5), Unbilled: cores(1)}}
 	for name, tc := range map[string]struct {
-		change func(*Month)
+		change func(*Idle)
 		want   []string
 	}{
-		"Open":      {func(*Month) {}, []string{"a 50", "b 50"}},
-		"Selected":  {func(m *Month) { m.Selected, m.Booked = map[string]bool{"b": true}, booked(7, "a") }, []string{"b 50"}},
-		"CutOff":    {func(m *Month) { m.Through = map[string]time.Time{"a": hourAt(0)} }, []string{"a 25"}},
-		"Settled":   {func(m *Month) { m.Booked = booked(50, "a", "b") }, nil},
-		"LateHour":  {func(m *Month) { m.Booked = booked(25, "a", "b") }, []string{"a 25", "b 25"}},
-		"Waived":    {func(m *Month) { m.Booked, m.Waived = booked(3, "a"), true }, []string{"a -3"}},
-		"SomeHours": {func(m *Month) { m.Layers = []*rerating.Layer{layer("r", "a", 1, 200)} }, []string{"a 30", "b 50"}},
-		"TwoLayers": {func(m *Month) { m.Layers = []*rerating.Layer{layer("r", "a", 0, 200), layer("s", "a", 1, 400)} }, []string{"a 15", "b 50"}},
-		"Format1":   {func(m *Month) { m.Booked, m.Monthly = booked(798, "a", "b"), true }, nil},
-		"Format1Rerated": {func(m *Month) {
+		"Open":      {func(*Idle) {}, []string{"a 50", "b 50"}},
+		"Selected":  {func(m *Idle) { m.Selected, m.Booked = map[string]bool{"b": true}, booked(7, "a") }, []string{"b 50"}},
+		"CutOff":    {func(m *Idle) { m.Through = map[string]time.Time{"a": hourAt(0)} }, []string{"a 25"}},
+		"Settled":   {func(m *Idle) { m.Booked = booked(50, "a", "b") }, nil},
+		"LateHour":  {func(m *Idle) { m.Booked = booked(25, "a", "b") }, []string{"a 25", "b 25"}},
+		"Waived":    {func(m *Idle) { m.Booked, m.Waived = booked(3, "a"), true }, []string{"a -3"}},
+		"SomeHours": {func(m *Idle) { m.Layers = []*rerating.Layer{layer("r", "a", 1, 200)} }, []string{"a 30", "b 50"}},
+		"TwoLayers": {func(m *Idle) { m.Layers = []*rerating.Layer{layer("r", "a", 0, 200), layer("s", "a", 1, 400)} }, []string{"a 15", "b 50"}},
+		"Format1":   {func(m *Idle) { m.Booked, m.Monthly = booked(798, "a", "b"), true }, nil},
+		"Format1Rerated": {func(m *Idle) {
 			m.Booked, m.Monthly, m.Layers = booked(798, "a", "b"), true, []*rerating.Layer{layer("r", "a", 0, 200)}
 		}, []string{"a -639"}}, // A fifth of 798 is left.
-		"Format1Restated": {func(m *Month) {
+		"Format1Restated": {func(m *Idle) {
 			m.Booked, m.Monthly, m.Layers = booked(798, "a"), true, []*rerating.Layer{layer("r", "a", 0, 1000)}
 		}, nil},
-		"Format1Reversed": {func(m *Month) {
+		"Format1Reversed": {func(m *Idle) {
 			m.Booked, m.Monthly = append(booked(798, "a"), booked(-700, "a")...), true
 			m.Booked[1].AdjustmentID = "idle:2027-02"
 		}, []string{"a 700"}},
-		"StartsSharing": {func(m *Month) {
+		"StartsSharing": {func(m *Idle) {
 			m.Layers = []*rerating.Layer{layer("r", "c", 1, 0)}
 			m.Layers[0].Offerings = map[string]rerating.Offering{"plans/c": {ShareIdle: new(true)}}
 		}, []string{"a 50", "b 50", "c 50"}},
-		"OtherBasis": {func(m *Month) {
+		"OtherBasis": {func(m *Idle) {
 			m.Layers, m.Changes["r"] = []*rerating.Layer{layer("r", "c", 0, 0)}, toSevenCores
 		}, []string{"a 35", "b 35"}},
-		"BasisRestored": {func(m *Month) {
+		"BasisRestored": {func(m *Idle) {
 			m.Layers, m.Changes["r"] = []*rerating.Layer{layer("r", "c", 0, 0), layer("s", "c", 0, 0)}, toSevenCores
 		}, []string{"a 50", "b 50"}},
 	} {
 		m := twoHours()
-		tc.change(&m)
+		tc.change(m)
 		for range 2 { // Settle must not change its input.
-			result, err := Settle(nil, m)
+			result, err := Settle(nil, Month{Month: january, Idle: m})
 			var got []string
 			for _, l := range result.Lines {
 				got = append(got, fmt.Sprint(l.UID, " ", l.Amount))
@@ -118,7 +118,7 @@ func TestIdleStep(t *testing.T) {
 func TestLinesAreInTheOrderOfTheSteps(t *testing.T) {
 	result, err := Settle([]Line{
 		{Kind: statement.Credit, AdjustmentID: "c"}, {Kind: statement.Rerate, AdjustmentID: "r"}, {Kind: statement.Charge},
-	}, twoHours())
+	}, Month{Month: january, Idle: twoHours()})
 	got := make([]string, 0, len(result.Lines))
 	for _, l := range result.Lines {
 		got = append(got, fmt.Sprint(l.Kind, " ", l.Unbooked()))

@@ -12,16 +12,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// A Month holds the inputs for settling one month.
-type Month struct {
+// Idle holds the inputs for dividing one month's idle cost.
+type Idle struct {
 	Record
 
-	// Contract is nil if the month has neither monthly terms nor accounts.
-	Contract *Contract
-
-	// Charges visits the final charges of the meters that have idle cost, for at least the
-	// selected Subscriptions that may share it. It is nil if none can.
-	Charges func(visit func(*Charge) error) error
+	Charges Charges
 
 	// Layers are the re-ratings that Record names, and Changes their quantities by id.
 	Layers  []*rerating.Layer
@@ -29,16 +24,33 @@ type Month struct {
 
 	Booked []Line // The idle shares that were booked for the month.
 
-	// Selected limits the result to some Subscriptions, and Through to the last hour to
-	// bill of each. Both are keyed by uid, and nil sets no limit.
-	Selected map[string]bool
-	Through  map[string]time.Time
+	Selected bill.Selection // Limits the result.
+
+	// Through has the last hour to bill of each Subscription, by uid. Nil sets no limit.
+	Through map[string]time.Time
 }
 
-// A Record holds those inputs of a Month that can change later. A close stores its JSON, so
+// Charges iterates over a month's final charges of the meters that have idle cost, for at least
+// the selected Subscriptions that may share it, until visit returns an error. It is the only
+// input of Settle that is not held in memory, because it has a row per Subscription, meter and
+// hour. It can be called more than once, and must yield the same charges each time.
+type Charges func(visit func(*Charge) error) error
+
+// An IdleResult describes the division of one month's idle cost.
+type IdleResult struct {
+	Record  Record
+	Pools   []idle.Pool
+	Missing []time.Time // See [idle.Division.Missing].
+	Booked  []Line      // The booked shares of the selected Subscriptions.
+}
+
+// Shared reports whether any Subscription shares the month's idle cost.
+func (r IdleResult) Shared() bool { return len(r.Pools)+len(r.Missing) > 0 }
+
+// A Record holds those inputs of an Idle that can change later. A close stores its JSON, so
 // that its lines can be verified.
 type Record struct {
-	Period    bill.Period `json:"period"`
+	Period    bill.Period `json:"period"` // A whole month.
 	Hours     []idle.Hour `json:"hours"`
 	Reratings []string    `json:"reratings"` // The ids of those in effect, oldest first.
 
@@ -73,56 +85,68 @@ type chargeKey struct {
 	meter meter.Name
 }
 
-// A sharing is the state of one call of shareIdle.
+// shareIdle returns the idle shares that are due and not booked. The booked ones are in the
+// Base of the month's Contract.
+func (s *settling) shareIdle() ([]Line, error) {
+	if s.idle == nil {
+		return nil, nil
+	}
+	booked := slices.DeleteFunc(slices.Clone(s.idle.Booked), func(l Line) bool { return !s.idle.Selected.Has(l.UID) })
+	division, err := s.idle.divide(true)
+	if err != nil {
+		return nil, err
+	}
+	pools, err := division.Pools()
+	if err != nil {
+		return nil, err
+	}
+	s.idleResult = IdleResult{Record: s.idle.Record, Pools: pools, Missing: division.Missing(), Booked: booked}
+
+	due := shareLines(division, s.month)
+	if s.idle.Monthly && !s.idle.Waived {
+		charged, err := s.idle.divide(false)
+		if err != nil {
+			return nil, err
+		}
+		issued := slices.DeleteFunc(slices.Clone(booked), func(l Line) bool { return l.AdjustmentID != idle.ID(s.month) })
+		if due, err = scaleMonthly(issued, shareLines(charged, s.month), due); err != nil {
+			return nil, err
+		}
+	}
+	return Difference(due, booked)
+}
+
+func shareLines(division *idle.Division, month bill.Month) (lines []Line) {
+	for _, share := range division.Shares() {
+		lines = append(lines, Line{
+			Kind: statement.Idle, UID: share.UID, VersionID: share.VersionID, Period: month, Meter: share.Meter,
+			Currency: share.Currency, Amount: share.Amount,
+		})
+	}
+	return lines
+}
+
+// A sharing is the state of one call of divide.
 type sharing struct {
-	*Month
+	*Idle
 
 	stacks   map[string]rerating.Stack
 	division *idle.Division
 	rerated  bool // The division applies the layers.
 }
 
-// shareIdle returns the idle shares that are due and not booked.
-func (m *Month) shareIdle() ([]Line, IdleTotals, error) {
-	if m.Charges == nil {
-		return nil, IdleTotals{Period: m.Period.Month()}, nil
-	}
-	s := sharing{Month: m, stacks: map[string]rerating.Stack{}}
-	due, totals, err := s.shares(true)
-	booked := slices.DeleteFunc(slices.Clone(m.Booked), func(l Line) bool { return m.Selected != nil && !m.Selected[l.UID] })
-	if err == nil && m.Monthly && !m.Waived {
-		var charged []Line
-		if charged, _, err = s.shares(false); err == nil {
-			due, err = scaleMonthly(slices.DeleteFunc(slices.Clone(booked), func(l Line) bool { return l.AdjustmentID != idle.ID(m.Period.Month()) }), charged, due)
-		}
-	}
-	if err != nil {
-		return nil, IdleTotals{}, err
-	}
-	lines, err := Difference(due, booked)
-	return lines, totals, err
-}
-
-// shares divides the month hour by hour, with or without its re-ratings.
-func (s sharing) shares(rerated bool) (lines []Line, totals IdleTotals, err error) {
+// divide divides the month hour by hour, with or without its re-ratings.
+func (m *Idle) divide(rerated bool) (*idle.Division, error) {
+	s := sharing{Idle: m, stacks: map[string]rerating.Stack{}, rerated: rerated}
 	var changes map[chargeKey]*Change
-	s.rerated = rerated
 	if rerated {
 		changes = s.changes()
 	}
 	s.division = idle.NewDivision(changedHours(s.Hours, changes))
-	if err := s.divide(changes); err != nil {
-		return nil, totals, err
+	if err := s.addAll(changes); err != nil {
+		return nil, err
 	}
-	for _, share := range s.division.Shares() {
-		lines = append(lines, Line{
-			Kind: statement.Idle, UID: share.UID, VersionID: share.VersionID, Period: s.Period.Month(), Meter: share.Meter,
-			Currency: share.Currency, Amount: share.Amount,
-		})
-	}
-	totals = IdleTotals{Period: s.Period.Month(), Missing: s.division.Missing()}
-	totals.Pools, err = s.division.Pools()
-	return lines, totals, err
+	return s.division, nil
 }
 
 func (s sharing) stack(uid string) rerating.Stack {
@@ -139,7 +163,7 @@ func (s sharing) stack(uid string) rerating.Stack {
 
 // divides reports whether the hourly shares of a Subscription's meter are needed.
 func (s sharing) divides(uid string, m meter.Name) bool {
-	if s.Selected != nil && !s.Selected[uid] {
+	if !s.Selected.Has(uid) {
 		return false
 	}
 	if !s.Monthly {
@@ -189,7 +213,8 @@ func changedHours(stored []idle.Hour, changes map[chargeKey]*Change) []idle.Hour
 	return hours
 }
 
-func (s sharing) divide(changes map[chargeKey]*Change) error {
+// addAll adds the month's charges to the division, with the changed ones in place of their originals.
+func (s sharing) addAll(changes map[chargeKey]*Change) error {
 	if s.Waived || s.Monthly && len(s.Layers) == 0 {
 		return nil
 	}
@@ -199,7 +224,9 @@ func (s sharing) divide(changes map[chargeKey]*Change) error {
 		}
 	}
 	return s.Charges(func(c *Charge) error {
-		if changes[chargeKey{c.UID, c.Start.Unix(), c.Meter}] != nil || s.Through != nil && c.Start.After(s.Through[c.UID]) {
+		changed := changes[chargeKey{c.UID, c.Start.Unix(), c.Meter}] != nil
+		afterCutoff := s.Through != nil && c.Start.After(s.Through[c.UID])
+		if changed || afterCutoff {
 			return nil
 		}
 		return s.add(*c)

@@ -1,10 +1,14 @@
--- The months in [@from, @to) that have a charge or an adjustment. A zero fee without a currency does not count.
+-- The months in [@from, @to) that have a charge or an adjustment. A zero fee without a currency does not count, and
+-- neither does an adjustment that was reversed because it named the wrong month.
 SELECT month
   FROM (SELECT month, month + interval '1 month' AS until
           FROM generate_series((SELECT date_trunc('month', min(window_start))
                                   FROM subscription_charges
                                  WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to),
-                               @to::timestamptz - interval '1 month', interval '1 month') AS month
+                               (SELECT max(window_start)
+                                  FROM subscription_charges
+                                 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to),
+                               interval '1 month') AS month
         OFFSET 0) AS months -- Keeps the date arithmetic out of the next query, which a hub sends to the server.
  CROSS JOIN LATERAL (SELECT min(window_start) AS first_hour
                        FROM subscription_charges

@@ -3,7 +3,6 @@ package whatif
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math/big"
 	"slices"
 	"time"
@@ -12,10 +11,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
-	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
 // countCluster replaces the quantities with those of the whole cluster under all layers, for
@@ -113,51 +110,4 @@ func (o *offering) mayChangeUnbilled(r *charge.Reading, bookID int64) bool {
 		return true
 	}
 	return before.Basis != after.Basis && r.HasRequest && (r.Requested.Int.Sign() == 0 || !after.Rated(bookID))
-}
-
-// settle returns the lines that a month owes without and with the proposal.
-func (r *repricer) settle(month settlement.Month) (lines [sides][]settlement.Line, warnings []string, err error) {
-	before, err := settlement.Settle(nil, month)
-	if err != nil {
-		return lines, nil, err
-	}
-	month.Layers = append(month.Layers, r.proposal)
-	month.Changes[r.proposal.ID] = r.settler.Changes(r.quantities)
-	after, err := settlement.Settle(nil, month)
-	if err != nil {
-		return lines, nil, err
-	}
-	if missing := after.Idle[0].Missing; len(missing) > 0 {
-		warnings = []string{fmt.Sprintf("the idle cost of %s counts as 0, because it is not stored or had no rate; check that the CostJob sets collectIdle",
-			collection.DescribeHours(missing))}
-	}
-	return [sides][]settlement.Line{before.Lines, after.Lines}, warnings, nil
-}
-
-// addIdleShares adds the month's shares at the original and at the proposed prices.
-func (r *repricer) addIdleShares(ctx context.Context, period bill.Month) (lines [sides][]settlement.Line, warnings []string, err error) {
-	month, err := r.settler.Charged(ctx, period)
-	if err != nil {
-		return lines, nil, err
-	}
-	lines, warnings, err = r.settle(month)
-	for at, to := range [sides]*bill.Grouping{r.before, r.after} {
-		for _, l := range lines[at] {
-			err = cmp.Or(err, to.Add(l.Entry(r.properties[l.VersionID])))
-		}
-	}
-	return lines, warnings, err
-}
-
-// idleDifference returns what the proposal adds to the month's idle shares as they stand.
-func (r *repricer) idleDifference(ctx context.Context, period bill.Month) (difference []settlement.Line, warnings []string, err error) {
-	month, err := r.settler.Current(ctx, period)
-	if err != nil {
-		return nil, nil, err
-	}
-	lines, warnings, err := r.settle(month)
-	if err == nil {
-		difference, err = settlement.Difference(lines[proposed], lines[original])
-	}
-	return difference, warnings, err
 }

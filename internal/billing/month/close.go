@@ -1,0 +1,166 @@
+package month
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// A Closing describes the close of an open month, for the whole cluster.
+type Closing struct {
+	Month    bill.Month
+	Versions map[int64]*bill.Version
+
+	// Charges are those that the close bills, including late ones of earlier months, and
+	// Adjustments those that are booked for it.
+	Charges     []store.ChargeSum
+	Adjustments []settlement.Line
+
+	// Cutoffs has the last hour of Charges for each Subscription, by uid.
+	Cutoffs map[string]time.Time
+
+	AssumedCurrency string // For fees without a currency.
+}
+
+// Closed is the settlement of a close. Its Lines are all that the statements bill.
+type Closed struct {
+	settlement.Result
+
+	// These closed months have changed, but their idle shares or contracts could not be settled
+	// again, because retention has dropped their charges.
+	DroppedIdle, DroppedContracts []bill.Month
+}
+
+// Close settles the closed months that have changed and then the open one, each through the
+// last hour that this close or an earlier one bills.
+func (l *Loader) Close(ctx context.Context, c Closing) (Closed, error) {
+	months, closed, err := l.loadClosing(ctx, c)
+	if err != nil {
+		return Closed{}, err
+	}
+	recorded := append(store.Lines(c.Charges, c.AssumedCurrency), c.Adjustments...)
+	closed.Result, err = settlement.Settle(recorded, months...)
+	return closed, err
+}
+
+// loadClosing returns the months to settle, and a Closed that has only the dropped ones.
+func (l *Loader) loadClosing(ctx context.Context, c Closing) (months []settlement.Month, closed Closed, err error) {
+	v := view{Subscriptions: Subscriptions{Versions: c.Versions}, assumedCurrency: c.AssumedCurrency}
+	sharesIdle, err := l.SharesIdle(ctx, v.Subscriptions)
+	if err != nil {
+		return nil, closed, err
+	}
+	if !sharesIdle && !l.hasContracts {
+		return nil, closed, nil
+	}
+	if v.through, err = l.snapshot.Cutoffs(ctx, c.Month); err != nil {
+		return nil, closed, err
+	}
+	maps.Copy(v.through, c.Cutoffs)
+
+	own := make([]store.ChargeSum, 0, len(c.Charges))
+	for i := range c.Charges {
+		if bill.MonthOf(c.Charges[i].First) == c.Month {
+			own = append(own, c.Charges[i])
+		}
+	}
+	if months, err = l.loadWithChanged(ctx, request{month: c.Month, idle: true, contract: true, charges: own}, v); err != nil {
+		return nil, closed, err
+	}
+	for _, dropped := range l.changed.dropped {
+		if sharesIdle && dropped.Idle {
+			closed.DroppedIdle = append(closed.DroppedIdle, dropped.Month)
+		}
+		if l.hasContracts {
+			closed.DroppedContracts = append(closed.DroppedContracts, dropped.Month)
+		}
+	}
+	return months, closed, nil
+}
+
+// Recorded settles again the months that the close of [Options.AsOf] settled, from the inputs
+// that it stored. The result has no lines if the close booked what was due. billed are the
+// adjustments on its statements. Months whose charges retention has dropped are left out.
+func (l *Loader) Recorded(ctx context.Context, subs Subscriptions, billed []settlement.Line) (settlement.Result, error) {
+	requests, err := l.recordedRequests(ctx, billed)
+	if err != nil {
+		return settlement.Result{}, err
+	}
+	if len(requests) == 0 {
+		return settlement.Result{}, nil
+	}
+	v := view{Subscriptions: subs, history: asClosed, assumedCurrency: l.closes.Covering(l.options.AsOf).AssumedCurrency}
+	if v.through, err = l.snapshot.Cutoffs(ctx, l.options.AsOf); err != nil {
+		return settlement.Result{}, err
+	}
+	months, err := l.loadAll(ctx, requests, v)
+	if err != nil {
+		return settlement.Result{}, err
+	}
+	return settlement.Settle(nil, months...)
+}
+
+// recordedRequests returns the retained months for which the close stored a record or booked a
+// line. A line without a record is settled on empty inputs, which shows it as a difference.
+func (l *Loader) recordedRequests(ctx context.Context, billed []settlement.Line) ([]request, error) {
+	s := l.snapshot
+	closed := l.options.AsOf
+	args := pgx.NamedArgs{"period": closed.Start()}
+	const sql = "SELECT settlements FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period"
+	idleRecords, err := postgres.One[[]settlement.Record](ctx, s.Tx, s.Query("the settlements", sql, args))
+	if err != nil {
+		return nil, err
+	}
+	contractMonths, err := postgres.All[bill.Month](ctx, s.Tx, s.Query("the contracts", sqlFile("contract_months"), args))
+	if err != nil {
+		return nil, err
+	}
+
+	byMonth := map[bill.Month]*request{}
+	of := func(month bill.Month) *request {
+		if byMonth[month] == nil {
+			byMonth[month] = &request{month: month, idleRecord: settlement.Record{Period: month.Period()}}
+		}
+		return byMonth[month]
+	}
+	for _, record := range idleRecords {
+		r := of(record.Period.Month())
+		r.idle = true
+		r.idleRecord = record
+	}
+	for _, month := range contractMonths {
+		of(month).contract = true
+	}
+	idleID := idle.ID(closed)
+	contractID := statement.ContractID(closed)
+	for _, line := range billed {
+		switch line.AdjustmentID {
+		case idleID:
+			of(line.Period).idle = true
+		case contractID:
+			of(line.Period).contract = true
+		}
+	}
+
+	var requests []request
+	for _, month := range slices.Sorted(maps.Keys(byMonth)) {
+		dropped, err := l.isDropped(ctx, month)
+		if err != nil {
+			return nil, err
+		}
+		if !dropped {
+			requests = append(requests, *byMonth[month])
+		}
+	}
+	return requests, nil
+}

@@ -1,0 +1,108 @@
+package month
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+)
+
+// loadContract returns a month's contracts, for the selected Subscriptions and those with which
+// they may share monthly terms.
+func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings reratings) (*settlement.Contract, error) {
+	membership, err := l.Membership(ctx, r.month)
+	if err != nil {
+		return nil, err
+	}
+	c := &settlement.Contract{Record: membership.Record()}
+	uids := l.parties.Neighbors(v.UIDs)
+
+	charges := r.charges
+	if charges == nil {
+		if charges, err = l.readCharges(ctx, r.month, uids, v.through); err != nil {
+			return nil, err
+		}
+	}
+	assumed := cmp.Or(l.closes.Covering(r.month).AssumedCurrency, v.assumedCurrency)
+	c.Base = make([]settlement.Line, 0, len(charges))
+	for i := range charges {
+		if charges[i].Final || v.history != asCharged {
+			c.Base = append(c.Base, charges[i].Line(assumed))
+		}
+	}
+
+	adjustments, err := l.readAdjustments(ctx, "the adjustments", "month_adjustments", r.month, uids, v.history)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range adjustments {
+		if a.Kind.Contractual() {
+			c.Booked = append(c.Booked, a)
+		} else if v.history != asCharged {
+			c.Base = append(c.Base, a)
+		}
+	}
+	decideAccounts(membership, c.Base)
+
+	layers, ids := reratings.inEffect(c.Reratings)
+	c.Reratings = ids
+	c.Terms = l.catalog.Terms(membership, layers)
+	if v.history == asClosed {
+		return c, nil
+	}
+	if c.Balances, err = l.readBalances(ctx); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// decideAccounts adds the Subscriptions of the lines to the members of the month's record.
+func decideAccounts(m *contract.Membership, lines []settlement.Line) {
+	for i := range lines {
+		m.AccountOf(lines[i].UID)
+	}
+}
+
+// withLines returns a copy of a loaded contract that has more charges or adjustments.
+func (l *Loader) withLines(c *settlement.Contract, lines []settlement.Line) *settlement.Contract {
+	decideAccounts(l.memberships[c.Period.Month()], lines)
+	extended := *c
+	extended.Base = slices.Concat(c.Base, lines)
+	return &extended
+}
+
+// chargeReader returns a reader that adds up only the quantities that monthly terms need.
+func (l *Loader) chargeReader() store.ChargeReader {
+	r := store.ChargeReader{Snapshot: l.snapshot}
+	if !l.catalog.Empty() {
+		r.Unweighed = slices.DeleteFunc(meter.Sources(), l.catalog.Weighs)
+	}
+	return r
+}
+
+func (l *Loader) readCharges(ctx context.Context, month bill.Month, uids []string, through map[string]time.Time) ([]store.ChargeSum, error) {
+	reader := l.chargeReader().Checked()
+	if through == nil {
+		return reader.Month(ctx, month, uids)
+	}
+	return reader.Through(ctx, month, uids, through)
+}
+
+// readBalances returns what is left of each credit that an account has now.
+func (l *Loader) readBalances(ctx context.Context) (contract.Balances, error) {
+	if l.balances != nil {
+		return l.balances, nil
+	}
+	drawn, err := l.snapshot.Drawn(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	l.balances, err = contract.Remaining(l.accounts, drawn)
+	return l.balances, err
+}

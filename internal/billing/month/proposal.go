@@ -1,0 +1,138 @@
+package month
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// A Proposal is a change of prices: a what-if, or a re-rating that is not stored yet. Its
+// Offerings must be in the Loader's [Options].
+type Proposal struct {
+	Layer      *rerating.Layer
+	Lines      []settlement.Line          // What it adds to the month's recorded amounts.
+	Quantities []postgres.ReratedQuantity // The hourly quantities that it changes.
+}
+
+// A Comparison holds the idle shares and contract lines of a month without and with a Proposal.
+type Comparison struct {
+	Before, After []settlement.Line
+	Missing       []time.Time // The hours whose idle cost counts as zero; see [idle.Division.Missing].
+}
+
+// A Change is what a Proposal adds to the lines of a month.
+type Change struct {
+	Lines   []settlement.Line
+	Missing []time.Time // As in a Comparison.
+}
+
+// WhatIf settles a month's final charges as they were charged, and at the proposed prices. The
+// result has all computed lines, whether they are booked or not.
+func (l *Loader) WhatIf(ctx context.Context, month bill.Month, subs Subscriptions, p Proposal) (Comparison, error) {
+	before, after, err := l.compare(ctx, request{month: month, idle: true, contract: true}, view{Subscriptions: subs, history: asCharged}, p)
+	if err != nil {
+		return Comparison{}, err
+	}
+	return Comparison{Before: allDue(before), After: allDue(after), Missing: missingHours(after)}, nil
+}
+
+// allDue returns the computed lines of a settlement without booked idle shares.
+func allDue(r settlement.Result) []settlement.Line {
+	lines := ofKind(r.Lines, statement.Idle)
+	for _, c := range r.Contracts {
+		lines = append(lines, c.Due...)
+	}
+	return lines
+}
+
+// IdleChange returns what a re-rating adds to the Subscriptions' idle shares as they stand.
+func (l *Loader) IdleChange(ctx context.Context, month bill.Month, subs Subscriptions, p Proposal) (Change, error) {
+	before, after, err := l.compare(ctx, request{month: month, idle: true}, view{Subscriptions: subs}, p)
+	if err != nil {
+		return Change{}, err
+	}
+	lines, err := settlement.Difference(after.Lines, before.Lines)
+	if err != nil {
+		return Change{}, err
+	}
+	return Change{Lines: lines, Missing: missingHours(after)}, nil
+}
+
+// ContractChange returns what a re-rating adds to the month's contracts. Its Lines must include
+// the result of IdleChange. The Snapshot must have no scope, because a contract can change the
+// amounts of other Subscriptions than the re-rated ones.
+func (l *Loader) ContractChange(ctx context.Context, month bill.Month, p Proposal) ([]settlement.Line, error) {
+	if !l.hasContracts {
+		return nil, nil
+	}
+	closed := l.closes.Closed(month)
+	var v view
+	if closed { // Late charges are left to the next close.
+		var err error
+		if v.through, err = l.snapshot.Cutoffs(ctx, l.closes.Last()); err != nil {
+			return nil, err
+		}
+	}
+	before, after, err := l.compare(ctx, request{month: month, contract: true}, v, p)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := settlement.Difference(after.Lines, before.Lines)
+	if err != nil {
+		return nil, err
+	}
+	if closed {
+		return settlement.LimitDraws(lines, after.Lines), nil
+	}
+	return lines, nil
+}
+
+// compare settles a month without and with a proposal.
+func (l *Loader) compare(ctx context.Context, r request, v view, p Proposal) (before, after settlement.Result, err error) {
+	original, err := l.load(ctx, r, v)
+	if err != nil {
+		return before, after, err
+	}
+	proposed := l.with(original, v.Subscriptions, p)
+	if before, err = settlement.Settle(nil, original); err != nil {
+		return before, after, err
+	}
+	after, err = settlement.Settle(nil, proposed)
+	return before, after, err
+}
+
+// with returns a copy of a loaded month to which the proposal applies.
+func (l *Loader) with(m settlement.Month, subs Subscriptions, p Proposal) settlement.Month {
+	if m.Idle != nil {
+		proposed := *m.Idle
+		proposed.Layers = append(slices.Clip(proposed.Layers), p.Layer)
+		proposed.Changes = maps.Clone(proposed.Changes)
+		proposed.Changes[p.Layer.ID] = l.sharing.changes(p.Quantities, subs)
+		m.Idle = &proposed
+	}
+	if m.Contract == nil {
+		return m
+	}
+	m.Contract = l.withLines(m.Contract, p.Lines)
+	if m.Idle != nil { // A new quantity can give an idle share to a Subscription that has no other amount.
+		for i := range p.Quantities {
+			l.memberships[m.Month].AccountOf(p.Quantities[i].UID)
+		}
+	}
+	m.Contract.Terms = m.Contract.Terms.WithProposal(p.Layer)
+	return m
+}
+
+func missingHours(r settlement.Result) []time.Time {
+	if len(r.Idle) == 0 {
+		return nil
+	}
+	return r.Idle[0].Missing
+}

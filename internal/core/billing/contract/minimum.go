@@ -1,0 +1,55 @@
+package contract
+
+import (
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+)
+
+// A Minimum is the least that a month costs after discounts.
+type Minimum struct {
+	Months
+	Sum
+}
+
+// OwesMinimum reports whether the minimum is due for a month in which the account has no charges.
+func (a *Account) OwesMinimum(month bill.Month) bool {
+	return a.Minimum != nil && a.Minimum.Contains(month) && a.ExistedAtEndOf(month)
+}
+
+// MinimumMonths returns the months from first to before end, oldest first, in which an account
+// owes its minimum even without charges. A zero first sets no limit.
+func MinimumMonths(accounts []Account, first, end bill.Month) (months []bill.Month) {
+	for i := range accounts {
+		a := &accounts[i]
+		if a.Minimum == nil {
+			continue
+		}
+		for month := max(first, bill.MonthOf(a.CreatedAt)); month < end && a.ExistedAtEndOf(month); month = month.Next() {
+			if a.OwesMinimum(month) {
+				months = append(months, month)
+			}
+		}
+	}
+	slices.Sort(months)
+	return slices.Compact(months)
+}
+
+// WithoutMinimums returns a copy of the accounts that has no minimums.
+func WithoutMinimums(accounts []Account) []Account {
+	accounts = slices.Clone(accounts)
+	for i := range accounts {
+		accounts[i].Minimum = nil
+	}
+	return accounts
+}
+
+// At returns the record as an estimate at a time applies it. A minimum counts once its month
+// has begun, so that the bill of a future month is not a shortfall. A zero now sets no limit.
+func (r Record) At(now time.Time) Record {
+	if !now.IsZero() && r.Period.From.After(now) {
+		r.Accounts = WithoutMinimums(r.Accounts)
+	}
+	return r
+}

@@ -1,0 +1,179 @@
+package settlement
+
+import (
+	"maps"
+	"math/big"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
+)
+
+// applyDiscounts returns a line for each Subscription and source that a discount reduces.
+func (s *settling) applyDiscounts() (due []Line, _ error) {
+	type key struct {
+		discount *contract.Discount
+		currency string
+	}
+	for i := range s.contract.Accounts {
+		a := &s.contract.Accounts[i]
+		var keys []key
+		reduced := map[key][]Line{}
+		for _, l := range s.contractResult.Owed[a.UID] {
+			k := key{discount: a.Discount(l.Meter), currency: l.Currency}
+			if k.discount == nil {
+				continue
+			}
+			if reduced[k] == nil {
+				keys = append(keys, k)
+			}
+			reduced[k] = append(reduced[k], l)
+		}
+		for _, k := range keys {
+			factor := new(big.Rat).Quo(k.discount.Percent.Rat(), big.NewRat(-100, 1))
+			lines, err := apportion(reduced[k], Line{Kind: statement.Discount, AccountUID: a.UID, TermID: k.discount.ID}, factor)
+			if err != nil {
+				return nil, err
+			}
+			due = append(due, lines...)
+		}
+	}
+	return due, nil
+}
+
+// addShortfalls returns a line for each account that owes less than its minimum.
+func (s *settling) addShortfalls() (due []Line, _ error) {
+	for i := range s.contract.Accounts {
+		a := &s.contract.Accounts[i]
+		owed := s.contractResult.Owed[a.UID]
+		if !minimumApplies(a, s.month, owed) {
+			continue
+		}
+		least, err := a.Minimum.Micros()
+		if err != nil {
+			return nil, err
+		}
+		total, err := sum(owed, a.Minimum.Currency)
+		if err != nil {
+			return nil, err
+		}
+		if total < least {
+			due = append(due, Line{Kind: statement.Shortfall, Period: s.month, Currency: a.Minimum.Currency, Amount: least - total, AccountUID: a.UID})
+		}
+	}
+	return due, nil
+}
+
+// minimumApplies reports whether the account has a minimum and either existed at the end of the
+// month or has charges in it. A closing fee in a month after the account's deletion does not count.
+func minimumApplies(a *contract.Account, month bill.Month, owed []Line) bool {
+	if a.Minimum == nil {
+		return false
+	}
+	if a.OwesMinimum(month) {
+		return true
+	}
+	deletedBefore := !a.DeletedAt.IsZero() && !a.DeletedAt.After(month.Start())
+	return !deletedBefore && slices.ContainsFunc(owed, func(l Line) bool { return l.Kind == statement.Charge })
+}
+
+// drawCredits returns what prepaid credits pay, and records what was available of each.
+func (s *settling) drawCredits() (due []Line, _ error) {
+	booked := Draws(s.contract.Booked)
+	accounts := slices.Clone(s.contract.Accounts)
+	for i := range accounts {
+		a := &accounts[i]
+		if s.contract.Balances != nil {
+			a.Credits = slices.Clone(a.Credits)
+			for j, c := range a.Credits {
+				key := c.Key(a.UID)
+				a.Credits[j] = c.Allow(booked[key], s.contract.Balances[key]-s.drawn[key])
+			}
+		}
+		lines, err := s.draw(a)
+		if err != nil {
+			return nil, err
+		}
+		due = append(due, lines...)
+	}
+	s.contractResult.Record.Accounts = accounts
+	for key, amount := range booked {
+		s.drawn[key] -= amount
+	}
+	for key, amount := range Draws(due) {
+		s.drawn[key] += amount
+	}
+	return due, nil
+}
+
+// draw returns the draws of one account. A credit pays only amounts in its currency.
+func (s *settling) draw(a *contract.Account) (due []Line, _ error) {
+	owed := s.contractResult.Owed[a.UID]
+	byCurrency := map[string][]contract.Credit{}
+	for _, c := range a.Credits {
+		byCurrency[c.Currency] = append(byCurrency[c.Currency], c)
+	}
+	for _, currency := range slices.Sorted(maps.Keys(byCurrency)) {
+		total, err := sum(owed, currency)
+		if err != nil {
+			return nil, err
+		}
+		byMeter := map[meter.Name]money.Micros{}
+		for _, l := range owed {
+			if l.Currency == currency {
+				byMeter[l.Meter.Meter()] += l.Amount
+			}
+		}
+		credits := byCurrency[currency]
+		for i, amount := range contract.Draw(credits, byMeter, total) {
+			if amount != 0 {
+				due = append(due, Line{Kind: statement.Prepaid, Period: s.month, Currency: currency, Amount: -amount, AccountUID: a.UID, TermID: credits[i].ID})
+			}
+		}
+	}
+	return due, nil
+}
+
+// sum adds up the lines in one currency.
+func sum(lines []Line, currency string) (total money.Micros, err error) {
+	for _, l := range lines {
+		if l.Currency != currency {
+			continue
+		}
+		if total, err = money.Sum(total, l.Amount); err != nil {
+			return 0, err
+		}
+	}
+	return total, nil
+}
+
+// Draws returns what the lines take from each prepaid credit.
+func Draws(lines []Line) contract.Balances {
+	drawn := contract.Balances{}
+	for _, l := range lines {
+		if l.Kind == statement.Prepaid {
+			drawn[l.Credit()] -= l.Amount
+		}
+	}
+	return drawn
+}
+
+// LimitDraws returns the lines that a re-rating of a closed month books, with each new draw
+// limited to what the month still owes in unbooked. The difference that the re-rating makes can
+// exceed that while other changes of the month await the next close, and would overdraw the credit.
+func LimitDraws(difference, unbooked []Line) (limited []Line) {
+	due := Draws(unbooked)
+	for _, l := range difference {
+		if l.Kind == statement.Prepaid && l.Amount < 0 {
+			draw := min(-l.Amount, due[l.Credit()])
+			l.Amount = -max(0, draw)
+		}
+		if l.Amount != 0 {
+			limited = append(limited, l)
+		}
+	}
+	return limited
+}
