@@ -15,7 +15,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // An Account shows the steps from a BillingAccount's charges of a month to its total.
@@ -36,13 +35,13 @@ type Account struct {
 
 // A Step is the sum of the lines of one kind and source, discount or prepaid credit.
 type Step struct {
-	Kind     statement.Kind `json:"kind"`
-	Meter    string         `json:"meter,omitempty"`
-	Class    string         `json:"class,omitempty"`
-	TermID   string         `json:"termId,omitempty"`
-	Currency string         `json:"currency"`
-	Amount   bill.Micros    `json:"amountMicros"`
-	Subtotal bill.Micros    `json:"subtotalMicros"` // Including this step.
+	Kind     bill.Kind   `json:"kind"`
+	Meter    string      `json:"meter,omitempty"`
+	Class    string      `json:"class,omitempty"`
+	TermID   string      `json:"termId,omitempty"`
+	Currency string      `json:"currency"`
+	Amount   bill.Micros `json:"amountMicros"`
+	Subtotal bill.Micros `json:"subtotalMicros"` // Including this step.
 
 	// A discount is Percent of Base. A shortfall raises the subtotal to Minimum.
 	Percent string       `json:"percent,omitempty"`
@@ -85,7 +84,7 @@ func BuildAccount(ctx context.Context, s *store.Snapshot, name string, period bi
 }
 
 type stepKey struct {
-	kind             statement.Kind
+	kind             bill.Kind
 	source           meter.Name
 	termID, currency string
 }
@@ -112,8 +111,8 @@ func (all steps) addLines(settled month.Breakdown) (err error) {
 			key.source = l.Meter
 		}
 		add(&all.get(key).Amount, l)
-		if d := settled.Account.Discount(l.Meter); d != nil && l.Kind.Step() < statement.Discount.Step() {
-			step := all.get(stepKey{kind: statement.Discount, termID: d.ID, currency: l.Currency})
+		if d := settled.Account.Discount(l.Meter); d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
+			step := all.get(stepKey{kind: bill.KindDiscount, termID: d.ID, currency: l.Currency})
 			step.Percent = d.Percent.String()
 			step.Base = cmp.Or(step.Base, new(bill.Micros))
 			add(step.Base, l)
@@ -125,7 +124,7 @@ func (all steps) addLines(settled month.Breakdown) (err error) {
 // addTerms describes the minimum and the prepaid credits, including those without a line.
 func (all steps) addTerms(account *contract.Account, month bill.Month) error {
 	for _, c := range account.Credits {
-		step := all.get(stepKey{kind: statement.Prepaid, termID: c.ID, currency: c.Currency})
+		step := all.get(stepKey{kind: bill.KindPrepaid, termID: c.ID, currency: c.Currency})
 		available := bill.Micros(*cmp.Or(c.Limit, &c.Available)) // Later months do not lower the limit.
 		step.Available = &available
 		step.Left = new(available + step.Amount)
@@ -135,14 +134,14 @@ func (all steps) addTerms(account *contract.Account, month bill.Month) error {
 		return nil
 	}
 	least, err := account.Minimum.Micros()
-	all.get(stepKey{kind: statement.Shortfall, currency: account.Minimum.Currency}).Minimum = new(bill.Micros(least))
+	all.get(stepKey{kind: bill.KindShortfall, currency: account.Minimum.Currency}).Minimum = new(bill.Micros(least))
 	return err
 }
 
 // sorted has the prepaid credits in the order in which they are drawn.
 func (all steps) sorted(account *contract.Account) []*Step {
 	drawOrder := func(s *Step) int {
-		return slices.IndexFunc(account.Credits, func(c contract.Credit) bool { return s.Kind == statement.Prepaid && c.ID == s.TermID })
+		return slices.IndexFunc(account.Credits, func(c contract.Credit) bool { return s.Kind == bill.KindPrepaid && c.ID == s.TermID })
 	}
 	return slices.SortedFunc(maps.Values(all), func(a, b *Step) int {
 		return cmp.Or(cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Kind.Step(), b.Kind.Step()), cmp.Compare(drawOrder(a), drawOrder(b)),

@@ -14,7 +14,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // MonthlyTerms show what an Offering's monthly terms make of one meter, class and currency.
@@ -79,9 +78,9 @@ func termsOf(settled month.Breakdown, uid string) (all []MonthlyTerms, err error
 	for _, l := range settled.Lines {
 		key := source{l.UID, l.Currency, l.Meter}
 		sums := charged
-		if l.Kind == statement.Terms {
+		if l.Kind == bill.KindTerms {
 			sums = added
-		} else if l.Kind != statement.Charge && l.Kind != statement.Rerate {
+		} else if l.Kind != bill.KindCharge && l.Kind != bill.KindRerate {
 			continue
 		}
 		sum, overflow := money.Sum(sums[key], l.Amount)

@@ -12,7 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A line is one item of a statement, the invoice of an account for a closed month.
@@ -23,7 +22,7 @@ type line struct {
 	Position   int          `json:"line"`
 	Version    int64        `json:"version"`
 	Period     time.Time    `json:"period"`
-	Kind       string       `json:"kind"`
+	Kind       bill.Kind    `json:"kind"`
 	Meter      meter.Name   `json:"meter"`
 	Adjustment string       `json:"adjustment"`
 	Term       string       `json:"term"`
@@ -33,9 +32,10 @@ type line struct {
 
 // A lineKey identifies a line among those of one Subscription, or among those without one.
 type lineKey struct {
-	month                                     bill.Month
-	meter                                     meter.Name
-	account, currency, kind, adjustment, term string
+	month                               bill.Month
+	meter                               meter.Name
+	account, currency, adjustment, term string
+	kind                                bill.Kind
 }
 
 // lineSums hold the position of each line, and by how much the entries seen so far exceed it.
@@ -60,7 +60,7 @@ func (s *selection) sums(lines []*line) lineSums {
 	sums := lineSums{map[lineKey]int{}, map[lineKey]money.Micros{}}
 	for _, l := range lines {
 		a := s.accounts[l.Serial]
-		key := lineKey{bill.MonthOf(l.Period), l.Meter, a.uid, a.currency, l.Kind, l.Adjustment, l.Term}
+		key := lineKey{month: bill.MonthOf(l.Period), meter: l.Meter, account: a.uid, currency: a.currency, kind: l.Kind, adjustment: l.Adjustment, term: l.Term}
 		sums.positions[key] = l.Position
 		sums.differences[key] -= l.Exact
 	}
@@ -78,10 +78,10 @@ func (l *ledger) match(r *resource, e *focus.Entries) error {
 		subject = "Subscription " + r.uid.String()
 	}
 	for i := range e.Charges {
-		l.assign(own, &e.Charges[i].Entry, lineKey{kind: string(statement.Charge), meter: e.Charges[i].Meter})
+		l.assign(own, &e.Charges[i].Entry, lineKey{kind: bill.KindCharge, meter: e.Charges[i].Meter})
 	}
 	for i := range e.Adjustments {
-		if a := &e.Adjustments[i]; statement.Kind(a.Kind).PerAccount() {
+		if a := &e.Adjustments[i]; a.Kind.PerAccount() {
 			l.assign(l.shared, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, term: a.TermID})
 		} else {
 			l.assign(own, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, meter: a.Meter})
@@ -93,7 +93,7 @@ func (l *ledger) match(r *resource, e *focus.Entries) error {
 			what := cmp.Or(key.adjustment, string(key.meter))
 			if a := l.billing.byUID[key.account]; a != nil && r.uid == uuid.Nil {
 				subject = "BillingAccount " + a.Name
-				what = key.kind
+				what = string(key.kind)
 			}
 			return fmt.Errorf(`the stored entries of %s differ from its statement by %s %s (%s, %s); run "provider-finops verify"`,
 				subject, bill.Micros(difference).Decimal(), key.currency, key.month, what)

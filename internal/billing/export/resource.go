@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -42,7 +43,7 @@ type adjustment struct {
 	Item     int          `json:"item"`
 	Version  int64        `json:"version"`
 	Period   time.Time    `json:"period"`
-	Kind     string       `json:"kind"`
+	Kind     bill.Kind    `json:"kind"`
 	Meter    meter.Name   `json:"meter"`
 	Currency string       `json:"currency"`
 	Amount   money.Micros `json:"amount"`

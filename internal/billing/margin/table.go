@@ -3,6 +3,7 @@ package margin
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"math/big"
 	"slices"
@@ -13,7 +14,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/cost"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // The values of the keys account, tenant and namespace for cost that is no customer's.
@@ -98,10 +98,13 @@ func (t *table) add(month bill.Month, e bill.Entry, customer string, column func
 }
 
 func (t *table) addRevenue(month bill.Month, e bill.Entry, provisional bill.Micros) error {
-	if e.Kind == string(statement.Prepaid) { // The credit was paid for, so what it covers is revenue.
+	switch e.Definition().Income {
+	case bill.Payment:
 		return t.prepaid.Add(e.Currency, -e.Amount)
+	case bill.Revenue:
+		return errors.Join(t.provisional.Add(e.Currency, provisional), t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue }))
 	}
-	return errors.Join(t.provisional.Add(e.Currency, provisional), t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue }))
+	return fmt.Errorf("cannot count an amount of the unknown kind %q", e.Kind)
 }
 
 func (t *table) addCost(month bill.Month, owner unbilled.CostOwner, version *bill.Version, amount bill.Micros) error {

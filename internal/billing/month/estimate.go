@@ -10,7 +10,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Span is the part of a bill whose open months are estimated.
@@ -196,11 +195,11 @@ func (e *Estimate) Settle() ([]settlement.Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.shares = ofKind(result.Lines, statement.Idle)
+	e.shares = ofKind(result.Lines, bill.KindIdle)
 	return result.Lines, nil
 }
 
-func ofKind(lines []settlement.Line, kind statement.Kind) (found []settlement.Line) {
+func ofKind(lines []settlement.Line, kind bill.Kind) (found []settlement.Line) {
 	for _, l := range lines {
 		if l.Kind == kind {
 			found = append(found, l)

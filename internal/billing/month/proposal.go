@@ -10,7 +10,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Proposal is a change of prices: a what-if, or a re-rating that is not stored yet. Its
@@ -45,7 +44,7 @@ func (l *Loader) WhatIf(ctx context.Context, month bill.Month, subs Subscription
 
 // allDue returns the computed lines of a settlement without booked idle shares.
 func allDue(r settlement.Result) []settlement.Line {
-	lines := ofKind(r.Lines, statement.Idle)
+	lines := ofKind(r.Lines, bill.KindIdle)
 	for _, c := range r.Contracts {
 		lines = append(lines, c.Due...)
 	}

@@ -42,13 +42,13 @@ func price(from, to int, quantity, unitPrice string) statement.Price {
 	return p
 }
 
-func line(name string, kind statement.Kind, source meter.Name, micros bill.Micros, details statement.LineDetails) statement.Line {
+func line(name string, kind bill.Kind, source meter.Name, micros bill.Micros, details statement.LineDetails) statement.Line {
 	key := statement.LineKey{Name: name, UID: name, Period: bill.MonthNamed("2027-01"), Kind: kind, Meter: statement.Optional(source.Meter()), Class: source.Class()}
 	return statement.Line{LineKey: key, LineDetails: details, Offering: "catalog/standard", Exact: micros}
 }
 
 func usage(name string, source meter.Name, prices ...statement.Price) statement.Line {
-	l := line(name, statement.Charge, source, 0, statement.LineDetails{Prices: prices})
+	l := line(name, bill.KindCharge, source, 0, statement.LineDetails{Prices: prices})
 	for _, p := range prices {
 		l.Exact += p.Exact
 	}
@@ -56,7 +56,7 @@ func usage(name string, source meter.Name, prices ...statement.Price) statement.
 }
 
 func credit(name, reason string, micros bill.Micros) statement.Line {
-	l := line(name, statement.Credit, "", micros, statement.LineDetails{})
+	l := line(name, bill.KindCredit, "", micros, statement.LineDetails{})
 	l.AdjustmentID, l.Reason = "inc-4711", reason
 	return l
 }
@@ -80,7 +80,7 @@ func short() statement.Statement {
 }
 
 func contract() statement.Statement {
-	step := func(kind statement.Kind, id string, micros bill.Micros, details statement.LineDetails) statement.Line {
+	step := func(kind bill.Kind, id string, micros bill.Micros, details statement.LineDetails) statement.Line {
 		l := line("", kind, "", micros, details)
 		l.TermID = id
 		return l
@@ -93,11 +93,11 @@ func contract() statement.Statement {
 		usage("shop", meter.CPUHour, price(1, 11, "4000", "0.03"), price(11, 32, "8000", "0.04")),
 		usage("shop", "storage/ssd", price(1, 32, "372000", "0.000136986301")),
 		credit("shop", "Outage on 12 January", -25e6),
-		line("shop", statement.Idle, meter.CPUHour, 31_204_000, statement.LineDetails{}),
-		line("shop", statement.Terms, meter.CPUHour, -80_666_667, statement.LineDetails{Terms: terms}),
-		step(statement.Discount, "loyalty", -44_149_624, statement.LineDetails{Percent: number("10"), Base: 441_496_237}),
-		step(statement.Shortfall, "", 102_653_387, statement.LineDetails{Minimum: 500e6, Base: 397_346_613}),
-		step(statement.Prepaid, "starter", -300e6, statement.LineDetails{}))
+		line("shop", bill.KindIdle, meter.CPUHour, 31_204_000, statement.LineDetails{}),
+		line("shop", bill.KindTerms, meter.CPUHour, -80_666_667, statement.LineDetails{Terms: terms}),
+		step(bill.KindDiscount, "loyalty", -44_149_624, statement.LineDetails{Percent: number("10"), Base: 441_496_237}),
+		step(bill.KindShortfall, "", 102_653_387, statement.LineDetails{Minimum: 500e6, Base: 397_346_613}),
+		step(bill.KindPrepaid, "starter", -300e6, statement.LineDetails{}))
 	s.Namespace, s.Tenant, s.AccountName = "", "", "acme"
 	s.BillTo = &statement.BillTo{Name: "Nguye\u0302\u0303n & Dvořák s.r.o.", Address: []string{"Οδός Αθηνάς 5", "София, България"}, Reference: "PO-77 (Q1)", CostCenter: "4100"}
 	s.CustomMeters = []meter.Custom{{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}}
@@ -111,9 +111,9 @@ func explained() statement.Statement {
 	storage.MonthlyPrices = []*decimal.Decimal{new(number("0.1"))}
 	fee := usage("db", meter.Subscription, price(1, 32, "1", "100"))
 	fee.FeePeriod, fee.Ended = "1mo", statement.Ending{At: day(11), MinimumTerm: true}
-	discount := line("", statement.Discount, "", -10e6, statement.LineDetails{Percent: number("10"), Base: 350e6, Earlier: -30e6, OtherLines: 5e6})
+	discount := line("", bill.KindDiscount, "", -10e6, statement.LineDetails{Percent: number("10"), Base: 350e6, Earlier: -30e6, OtherLines: 5e6})
 	discount.Period, discount.TermID = bill.MonthNamed("2026-12"), "loyalty"
-	prepaid := line("", statement.Prepaid, "", -140e6, statement.LineDetails{})
+	prepaid := line("", bill.KindPrepaid, "", -140e6, statement.LineDetails{})
 	prepaid.TermID = "starter"
 	s := issued("EUR", storage, usage("db", "calls", price(1, 32, "9000000000", "0.000001234567890123")), fee, credit("db", "CPU rate fixed ✅", -5e6), discount, prepaid)
 	s.CustomMeters = []meter.Custom{{Name: "storage", Title: "Block storage", Unit: "GiB-hours"}, {Name: "calls", Unit: "\u56de"}}
@@ -210,7 +210,7 @@ func TestText(t *testing.T) {
 		"Yen":      {issued("JPY", usage("plan", meter.CPUHour, price(1, 32, "250000.4", "4.5"))), []string{"|250,000.40|core-hours|4.5|1,125,002|", "|1,125,002 JPY|"}},
 		"Dinar":    {issued("KWD", usage("plan", meter.CPUHour, price(1, 32, "10.12345", "2"))), []string{"|10.1235|core-hours|2.000|20.247|"}},
 		"Negative": {issued("EUR", credit("plan", "Refund", -123456e6)), []string{"|Total credit to you, without tax|-123,456.00 EUR|"}},
-		"Earlier":  {issued("EUR", line("plan", statement.Charge, "storage/ssd", 1e6, statement.LineDetails{})), []string{"|storage (ssd)|Jan 2027|1.00|"}},
+		"Earlier":  {issued("EUR", line("plan", bill.KindCharge, "storage/ssd", 1e6, statement.LineDetails{})), []string{"|storage (ssd)|Jan 2027|1.00|"}},
 		"Names":    {longNames(), []string{"|123,456,789,012,345.50|", "W-000001|Page 1 of", "(reference inc-4711)"}},
 		"Long":     {long(200), []string{"|200|Network|"}},
 	} {

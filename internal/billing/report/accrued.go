@@ -10,7 +10,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // readAccrued is readAll for the accrued view.
@@ -89,7 +88,7 @@ func unsettledFees(view accrual.View, fees map[string]*subscriptionFee, month bi
 		}
 		for currency, amount := range sums {
 			lines = append(lines, settlement.Line{
-				Kind: statement.Charge, UID: uid, VersionID: fee.newest, Period: month, Meter: meter.Subscription, Currency: currency, Amount: money.Micros(amount),
+				Kind: bill.KindCharge, UID: uid, VersionID: fee.newest, Period: month, Meter: meter.Subscription, Currency: currency, Amount: money.Micros(amount),
 			})
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Summary holds the totals of a bill.
@@ -52,8 +51,8 @@ func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 	}
 	var err error
 	if e.Estimated {
-		s.IdlePending = s.IdlePending || e.Kind == ""
-		s.ContractsPending = s.ContractsPending || e.Kind != ""
+		s.IdlePending = s.IdlePending || e.Kind == bill.KindIdle
+		s.ContractsPending = s.ContractsPending || e.Kind.Contractual()
 		err = s.Estimated.Add(e.Currency, e.Amount)
 	}
 	if !e.Concerns.IsZero() && e.Concerns < bill.MonthOf(e.Time) {
@@ -75,15 +74,20 @@ type Bill struct {
 
 // An AccountItem is the amount of one step of a BillingAccount's contract.
 type AccountItem struct {
-	Account  string         `json:"account"`
-	Kind     statement.Kind `json:"kind"`
-	TermID   string         `json:"termId,omitempty"`
-	Total    bill.Sums      `json:"total"`
-	Forecast bill.Sums      `json:"forecast,omitempty"`
+	Account  string    `json:"account"`
+	Kind     bill.Kind `json:"kind"`
+	TermID   string    `json:"termId,omitempty"`
+	Total    bill.Sums `json:"total"`
+	Forecast bill.Sums `json:"forecast,omitempty"`
 }
 
-// accountItems are keyed by account, kind and term.
-type accountItems map[[3]string]*AccountItem
+type accountItemKey struct {
+	account string
+	kind    bill.Kind
+	termID  string
+}
+
+type accountItems map[accountItemKey]*AccountItem
 
 // divert adds the entries of accounts to their items, and passes the others to add.
 func (items accountItems) divert(add func(bill.Entry) error, forecast bool) func(bill.Entry) error {
@@ -91,9 +95,9 @@ func (items accountItems) divert(add func(bill.Entry) error, forecast bool) func
 		if e.AccountUID == "" {
 			return add(e)
 		}
-		key := [3]string{e.Version.Account, e.Kind, e.TermID}
+		key := accountItemKey{e.Version.Account, e.Kind, e.TermID}
 		if items[key] == nil {
-			items[key] = &AccountItem{Account: e.Version.Account, Kind: statement.Kind(e.Kind), TermID: e.TermID}
+			items[key] = &AccountItem{Account: e.Version.Account, Kind: e.Kind, TermID: e.TermID}
 		}
 		if forecast {
 			return items[key].Forecast.Add(e.Currency, e.Amount)

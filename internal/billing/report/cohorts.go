@@ -20,10 +20,7 @@ func (r *entryReader) useCohorts(keys ...bill.Key) {
 	if slices.Contains(keys, bill.BySubscription) {
 		return
 	}
-	ofVersion := func(key bill.Key) bool {
-		return !slices.Contains([]bill.Key{bill.ByCluster, bill.ByMeter, bill.ByClass, bill.ByDay, bill.ByMonth}, key)
-	}
-	r.cohorts = &cohorts{keys: keys, one: !slices.ContainsFunc(keys, ofVersion) && !r.needsAddressees(), moved: map[string]bool{}}
+	r.cohorts = &cohorts{keys: keys, one: !slices.ContainsFunc(keys, bill.Key.SplitsSubscriptions) && !r.needsAddressees(), moved: map[string]bool{}}
 	if !r.query.Accrued {
 		return
 	}

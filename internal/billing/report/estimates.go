@@ -9,7 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // estimatedSpan returns the months that start within the bill. Like adjustments, estimates count
@@ -42,7 +41,7 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) (er
 	r.draws = settlement.Draws(lines)
 	r.shares = map[string]map[forecast.Source]bill.Micros{}
 	return r.visitLines(lines, func(e bill.Entry) error {
-		if e.Kind == "" && e.Concerns == bill.MonthOf(e.Time) {
+		if e.Kind == bill.KindIdle && e.Concerns == bill.MonthOf(e.Time) {
 			if r.shares[e.Version.UID] == nil {
 				r.shares[e.Version.UID] = map[forecast.Source]bill.Micros{}
 			}
@@ -79,7 +78,7 @@ func (r *entryReader) visitLines(lines []settlement.Line, visit func(bill.Entry)
 // parts, without the estimates of contracts, which forecastContracts replaces.
 func expecting(expect func(bill.Entry) error) entryVisitor {
 	return func(e bill.Entry, provisional bill.Micros) error {
-		if e.Estimated && e.Kind != "" {
+		if e.Estimated && e.Kind.Contractual() {
 			return nil
 		}
 		e.Amount -= provisional
@@ -95,12 +94,8 @@ func (r *entryReader) projecting(ctx context.Context, expect func(bill.Entry) er
 	}
 	period := r.query.Period.Month()
 	return func(e bill.Entry) error {
-		kind := statement.Charge
-		if e.Estimated {
-			kind = statement.Idle
-		}
 		r.estimate.Expect(settlement.Line{
-			Kind: kind, UID: e.Version.UID, Period: period, Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
+			Kind: e.Definition().Kind, UID: e.Version.UID, Period: period, Meter: meter.Name(e.Meter), Currency: e.Currency, Amount: money.Micros(e.Amount),
 		})
 		return r.visitAddressed(ctx, e, expect)
 	}

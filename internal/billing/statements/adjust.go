@@ -23,7 +23,7 @@ type AdjustRequest struct {
 
 	Subscription string // A uid or NAMESPACE/NAME.
 	Month        bill.Month
-	Kind         statement.Kind
+	Kind         bill.Kind
 	Amount       bill.Micros // From statement.ParseAmount.
 	Currency     string      // Empty selects the only one that the Subscription was billed in.
 	Meter        string      // Optional. A custom meter can have a class, as in storage/ssd.
@@ -45,10 +45,10 @@ func (q AdjustRequest) Validate() error {
 			errs = append(errs, bill.Invalidf("invalid --allow %q: use %s", reason, strings.Join(Confirmable, " or ")))
 		}
 	}
-	if q.Kind != statement.Credit && q.Kind != statement.Correction {
+	if q.Kind != bill.KindCredit && q.Kind != bill.KindCorrection {
 		errs = append(errs, bill.Invalidf("invalid --kind %q: use credit or correction, such as --kind credit", q.Kind))
 	}
-	if q.Kind == statement.Credit && q.Amount > 0 {
+	if q.Kind == bill.KindCredit && q.Amount > 0 {
 		errs = append(errs, bill.Invalidf("invalid --amount: a credit is negative, such as --amount=-1.50; to bill more, use --kind correction"))
 	}
 	if q.Meter != "" && !meter.Name(q.Meter).Valid() {

@@ -13,7 +13,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/focus"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // booked formats whether a result was created, then each row's kind, months and micros.
@@ -49,7 +48,7 @@ func TestAdjustAndReverse(t *testing.T) {
 	for _, change := range []func(*statements.AdjustRequest){
 		func(q *statements.AdjustRequest) { q.Amount = -2000000 },
 		func(q *statements.AdjustRequest) { q.Reason = "Other" },
-		func(q *statements.AdjustRequest) { q.Kind = statement.Correction },
+		func(q *statements.AdjustRequest) { q.Kind = bill.KindCorrection },
 		func(q *statements.AdjustRequest) { q.Month = bill.MonthNamed("2027-02") },
 		func(q *statements.AdjustRequest) { q.Currency = "USD" },
 		func(q *statements.AdjustRequest) { q.Meter = "cpuHour" },
@@ -101,7 +100,7 @@ func TestAdjustNeedsConfirmationOfLikelyTypos(t *testing.T) {
 	f.adjust(credit("tenfold", "a/web", "2027-02", -6000*unit))
 	f.adjust(credit("goodwill", "a/new", "2027-01", -10*unit))
 	correction := credit("correction", "a/web", "2027-01", 6000*unit+1)
-	correction.Kind = statement.Correction
+	correction.Kind = bill.KindCorrection
 	for reason, requests := range map[string][]statements.AdjustRequest{
 		"BeforeActivation": {credit("early", "a/web", "2026-12", -1)},
 		"LargeAmount":      {credit("large", "a/web", "2027-01", -6000*unit-1), credit("new", "a/new", "2027-01", -10*unit-1), correction},

@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -63,36 +62,7 @@ func (d *draft) noteContracts(settled settlement.Result) {
 	for _, c := range settled.Contracts {
 		d.contracted.records = append(d.contracted.records, c.Record)
 	}
-	id := statement.ContractID(d.Month)
-	for i := range settled.Lines {
-		if l := &settled.Lines[i]; l.Unbooked() && l.Kind.Contractual() {
-			l.AdjustmentID = id
-			a := contractAdjustment(d.loader, *l)
-			a.BillingPeriod = d.Month
-			a.Reason = contractReason(*l)
-			d.contracted.rows = append(d.contracted.rows, a)
-		}
-	}
-}
-
-func contractAdjustment(loader *month.Loader, l settlement.Line) statement.Adjustment {
-	a := adjustmentOf(l)
-	if account := loader.Account(l.AccountUID); account != nil {
-		a.AccountName = account.Name
-	}
-	return a
-}
-
-func contractReason(l settlement.Line) string {
-	switch l.Kind { //nolint:exhaustive // Only contractual kinds are passed.
-	case statement.Discount:
-		return "Discount " + l.TermID
-	case statement.Shortfall:
-		return "Shortfall to the monthly minimum"
-	case statement.Prepaid:
-		return "Prepaid credit " + l.TermID
-	}
-	return "Monthly terms of " + string(l.Meter)
+	d.contracted.rows = d.book(settled.Lines, bill.Kind.Contractual, statement.ContractID(d.Month))
 }
 
 // checkAccounts blocks the close while a Subscription that it bills has several accounts.

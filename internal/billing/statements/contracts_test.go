@@ -11,7 +11,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -40,7 +39,7 @@ func (f fixture) closeAndCompare(month string) (all []string) {
 	for _, s := range f.close(closeRequest(month, statements.Waivable...)).Statements {
 		for _, l := range s.Lines {
 			all = append(all, strings.Join(strings.Fields(fmt.Sprint(path.Join(l.LineNamespace, l.Name), " ", l.Period, " ", l.Kind, " ", l.Source(), " ", l.TermID, " ", l.Amount)), " "))
-			if l.Kind != statement.Charge || l.Period.String() == month { // A bill has late charges in their own month.
+			if l.Kind != bill.KindCharge || l.Period.String() == month { // A bill has late charges in their own month.
 				f.must(exact.Add(s.Currency, l.Exact))
 			}
 		}

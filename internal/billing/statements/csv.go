@@ -98,7 +98,7 @@ func detailCells(s *statement.Statement, l *statement.Line) []string {
 		}
 	}
 	for _, c := range s.Credits {
-		if l.Kind == statement.Prepaid && c.ID == l.TermID {
+		if l.Kind == bill.KindPrepaid && c.ID == l.TermID {
 			left = c.Left.Decimal()
 			expired = c.Expired.Decimal()
 		}

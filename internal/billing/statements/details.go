@@ -42,7 +42,7 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	for i := range d.statements {
 		s := &d.statements[i]
 		for j := range s.Lines {
-			if l := &s.Lines[j]; l.Kind == statement.Charge {
+			if l := &s.Lines[j]; l.Kind == bill.KindCharge {
 				l.LineDetails = prices.details(s.Currency, l)
 			} else if l.AdjustmentID == contractID {
 				l.LineDetails = d.contractDetails(explained[l.Period], s, l)
@@ -76,7 +76,7 @@ func (d directory) tenant(s *statement.Statement) string {
 	if s.AccountUID != "" || len(s.Lines) == 0 {
 		return ""
 	}
-	lines := slices.DeleteFunc(slices.Clone(s.Lines), func(l statement.Line) bool { return l.Kind != statement.Charge || l.Period != s.Period })
+	lines := slices.DeleteFunc(slices.Clone(s.Lines), func(l statement.Line) bool { return l.Kind != bill.KindCharge || l.Period != s.Period })
 	if len(lines) == 0 {
 		lines = s.Lines
 	}

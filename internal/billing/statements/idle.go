@@ -82,15 +82,7 @@ func (d *draft) noteIdle(settled settlement.Result) {
 				collection.DescribeHours(totals.Missing))})
 		}
 	}
-	for i := range settled.Lines {
-		if l := &settled.Lines[i]; l.Unbooked() && l.Kind == statement.Idle {
-			l.AdjustmentID = idle.ID(d.Month)
-			a := adjustmentOf(*l)
-			a.BillingPeriod = d.Month
-			a.Reason = "Share of idle " + string(l.Meter) + " capacity"
-			d.idle.shares = append(d.idle.shares, a)
-		}
-	}
+	d.idle.shares = d.book(settled.Lines, func(k bill.Kind) bool { return k == bill.KindIdle }, idle.ID(d.Month))
 }
 
 // store writes the pools and books the shares, after the row in billing_periods.

@@ -1,6 +1,7 @@
 package statements
 
 import (
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -17,6 +18,31 @@ func adjustmentLines(adjustments []statement.Adjustment) []settlement.Line {
 		})
 	}
 	return lines
+}
+
+// book gives the unbooked lines of the selected kinds an adjustment id, and returns their rows.
+func (d *draft) book(lines []settlement.Line, selected func(bill.Kind) bool, id string) (rows []statement.Adjustment) {
+	for i := range lines {
+		l := &lines[i]
+		if !l.Unbooked() || !selected(l.Kind) {
+			continue
+		}
+		l.AdjustmentID = id
+		a := contractAdjustment(d.loader, *l)
+		a.BillingPeriod = d.Month
+		a.Reason = l.Reason()
+		rows = append(rows, a)
+	}
+	return rows
+}
+
+// contractAdjustment is like adjustmentOf, but also names the line's account.
+func contractAdjustment(loader *month.Loader, l settlement.Line) statement.Adjustment {
+	a := adjustmentOf(l)
+	if account := loader.Account(l.AccountUID); account != nil {
+		a.AccountName = account.Name
+	}
+	return a
 }
 
 // adjustmentOf returns the row that books a line, without its billing period and reason.

@@ -12,7 +12,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -67,7 +66,7 @@ func booking(id string) statements.Booking {
 }
 
 func credit(id, reference, month string, micros bill.Micros) statements.AdjustRequest {
-	return statements.AdjustRequest{Booking: booking(id), Subscription: reference, Month: bill.MonthNamed(month), Kind: statement.Credit, Amount: micros, Currency: "EUR"}
+	return statements.AdjustRequest{Booking: booking(id), Subscription: reference, Month: bill.MonthNamed(month), Kind: bill.KindCredit, Amount: micros, Currency: "EUR"}
 }
 
 func (f fixture) adjust(q statements.AdjustRequest) statements.BookingResult {

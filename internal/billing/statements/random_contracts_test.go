@@ -228,7 +228,7 @@ func (p *contractPlay) adjustSome(month string) {
 		}
 		for _, to := range append([]payer{u.payer}, u.halves[:len(u.halves)/2]...) {
 			p.adjust(statements.AdjustRequest{
-				Booking: booking(fmt.Sprint(to.addressee, "-", month, "-", i)), Subscription: to.UID, Month: bill.MonthNamed(line.Month), Kind: statement.Kind(line.Kind),
+				Booking: booking(fmt.Sprint(to.addressee, "-", month, "-", i)), Subscription: to.UID, Month: bill.MonthNamed(line.Month), Kind: bill.Kind(line.Kind),
 				Amount: bill.Micros(micros), Currency: line.Currency, Meter: line.Subject, Allow: statements.Confirmable,
 			})
 			p.ledgers[to.addressee].Add(reference.Entry{Line: line, Micros: micros})
@@ -293,7 +293,7 @@ func (p *contractPlay) checkCredits(closed string) {
 	for _, a := range p.accounts {
 		drawn := map[string]bill.Micros{}
 		for line, micros := range lineSums(p.issued, a.Name) {
-			if line.Kind == string(statement.Prepaid) {
+			if line.Kind == string(bill.KindPrepaid) {
 				drawn[line.Subject] -= bill.Micros(micros)
 			}
 		}
@@ -321,7 +321,7 @@ func (p *contractPlay) billed(month, name string) (sums bill.Sums) {
 	for _, s := range p.issued {
 		for _, l := range s.Lines {
 			in := s.Period
-			if l.Kind == statement.Charge {
+			if l.Kind == bill.KindCharge {
 				in = l.Period
 			}
 			if in.String() == month && (name == "" || name == s.AccountName) {

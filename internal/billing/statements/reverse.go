@@ -63,7 +63,7 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 		rows[i] = a
 	}
 	// The credit may have been spent since.
-	if kept := slices.DeleteFunc(rows, func(a statement.Adjustment) bool { return a.Kind == statement.Prepaid }); len(kept) < len(rows) {
+	if kept := slices.DeleteFunc(rows, func(a statement.Adjustment) bool { return a.Kind == bill.KindPrepaid }); len(kept) < len(rows) {
 		rows = kept
 		q.warn("the next close settles the prepaid credits of the month again")
 	}

@@ -36,7 +36,7 @@ func (c closeCheck) checkDetails(ctx context.Context, snap *store.Snapshot, d di
 			c.reportf("%s names the tenant %q; its Subscriptions had %q", s.Number, s.Tenant, want)
 		}
 		for j := range s.Lines {
-			if l := &s.Lines[j]; l.Kind == statement.Charge && (c.uid == "" || l.UID == c.uid) {
+			if l := &s.Lines[j]; l.Kind == bill.KindCharge && (c.uid == "" || l.UID == c.uid) {
 				c.checkPrices(s, l, prices, dropped(l.LineKey))
 			}
 		}

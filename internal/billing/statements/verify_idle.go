@@ -27,7 +27,7 @@ func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *store.Snapshot, 
 	}
 	// With --subscription, dropped knows only that Subscription.
 	incomplete := func(uid string) bool {
-		return c.uid != "" && uid != c.uid || dropped(statement.LineKey{UID: uid, Period: c.Period, Kind: statement.Charge})
+		return c.uid != "" && uid != c.uid || dropped(statement.LineKey{UID: uid, Period: c.Period, Kind: bill.KindCharge})
 	}
 	complete := !slices.ContainsFunc(cutoffs.columns().UIDs, func(uid string) bool { return !cutoffs[uid].last.Before(c.Period.Start()) && incomplete(uid) })
 	if err := c.checkPools(ctx, m, pools, quantities, complete); err != nil {

@@ -104,6 +104,6 @@ func (c closeCheck) readCharges(ctx context.Context, snap *store.Snapshot, bille
 	}
 	return charges, func(l statement.LineKey) bool {
 		hours, hasCutoff := billed[l.UID]
-		return l.Kind == statement.Charge && hasCutoff && (!hasRows[monthOf{l.UID, l.Period}] || retained[l.UID].first.After(hours.first))
+		return l.Kind == bill.KindCharge && hasCutoff && (!hasRows[monthOf{l.UID, l.Period}] || retained[l.UID].first.After(hours.first))
 	}, nil
 }

@@ -9,10 +9,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // checkSettlements settles each month again from the inputs that the close stored. Nothing
@@ -27,7 +27,7 @@ func (c closeCheck) checkSettlements(ctx context.Context, snap *store.Snapshot, 
 		return err
 	}
 	for _, l := range settled.Lines {
-		if l.Kind == statement.Idle {
+		if l.Kind == bill.KindIdle {
 			c.reportShare(l, settled.Idle)
 		} else {
 			c.reportContractLine(l, d)
@@ -66,7 +66,7 @@ func (c closeCheck) reportContractLine(l settlement.Line, d directory) {
 		return
 	}
 	payer := cmp.Or(l.UID, contractAdjustment(d.loader, l).AccountName, l.AccountUID)
-	c.reportf("%s of %s, %s in %s: %d micros more should be booked", contractReason(l), payer, l.Period, l.Currency, l.Amount)
+	c.reportf("%s of %s, %s in %s: %d micros more should be booked", l.Reason(), payer, l.Period, l.Currency, l.Amount)
 }
 
 // checkHours compares the stored inputs with their sources. Charges can become final after

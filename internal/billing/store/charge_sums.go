@@ -15,7 +15,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A ChargeSum adds up charge rows of one month that agree in the first five fields and, if it was
@@ -40,7 +39,7 @@ type ChargeSum struct {
 // assumedCurrency, or bill.UnknownCurrency.
 func (c *ChargeSum) Line(assumedCurrency string) settlement.Line {
 	l := settlement.Line{
-		Kind: statement.Charge, UID: c.UID, VersionID: c.VersionID, Period: bill.MonthOf(c.First), Meter: c.Meter,
+		Kind: bill.KindCharge, UID: c.UID, VersionID: c.VersionID, Period: bill.MonthOf(c.First), Meter: c.Meter,
 		Currency: c.Currency, Amount: c.Amount, Quantity: c.Quantity,
 	}
 	if l.Currency == "" || l.Currency == bill.UnknownCurrency { // A PriceBook or Offering can name this code.

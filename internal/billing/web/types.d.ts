@@ -306,3 +306,7 @@ interface View {
 declare module '*/meters.js' {
   export const METERS: Map<string, { name: string; unit: string }>;
 }
+
+declare module '*/kinds.js' {
+  export const KINDS: Map<string, { name: string; contractual: boolean }>;
+}

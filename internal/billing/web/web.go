@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
@@ -68,6 +69,7 @@ func newRoutes(prefix string, reports http.Handler, pageContext func(*http.Reque
 	handle := func(path string, h http.Handler) { mux.Handle(prefix+path, http.StripPrefix(prefix, h)) }
 	handle("/", http.FileServerFS(files))
 	handle("/js/meters.js", http.HandlerFunc(serveMeters))
+	handle("/js/kinds.js", http.HandlerFunc(serveKinds))
 	handle("/apis/", reports)
 	handle("/context", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -95,6 +97,16 @@ func serveMeters(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprintln(w, "export const METERS = new Map([")
 	for _, name := range meter.Ranked() {
 		fmt.Fprintf(w, "  [%q, { name: %q, unit: %q }],\n", name, meter.Lookup(name).Title, meter.Lookup(name).DisplayUnit)
+	}
+	fmt.Fprintln(w, "]);")
+}
+
+// serveKinds writes the module that gives the page the kinds of lines.
+func serveKinds(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", "text/javascript; charset=utf-8")
+	fmt.Fprintln(w, "export const KINDS = new Map([")
+	for _, d := range bill.Kinds() {
+		fmt.Fprintf(w, "  [%q, { name: %q, contractual: %t }],\n", d.Kind, d.Name, d.Kind.Contractual())
 	}
 	fmt.Fprintln(w, "]);")
 }

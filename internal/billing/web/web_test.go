@@ -28,6 +28,8 @@ func TestHandler(t *testing.T) {
 		"License": {reason: "The chart library ships with its license.", path: page + "third-party/LICENSES.txt", code: 200, body: "Chart.js Contributors"},
 		"Meters": {reason: "The page gets the meters in their display order.", path: page + "js/meters.js", code: 200, body: `["cpuHour", { name: "CPU", unit: "core-hours" }],
   ["ramGbHour", { name: "Memory", unit: "GiB-hours" }],`},
+		"Kinds": {reason: "The page names lines as statements do.", path: page + "js/kinds.js", code: 200, body: `["idle", { name: "Share of idle capacity", contractual: false }],
+  ["discount", { name: "Discount", contractual: true }],`},
 		"Context":      {reason: "The page learns the scope and the time in UTC.", path: page + "context", code: 200, body: `{"namespaces":["acme"],"now":"2027-01-31T23:30:00Z"}`},
 		"Report":       {reason: "The token is not passed on.", path: page + bills, code: 200, body: "report /" + bills},
 		"Tunnel":       {reason: "A tunnel can have another port.", host: "localhost:9000", path: page + bills, code: 200, body: "report"},

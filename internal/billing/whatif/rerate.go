@@ -21,7 +21,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // The reasons for which Correct refuses a re-rating.
@@ -243,7 +242,7 @@ func (r *repricer) differences(month bill.Month) ([]settlement.Line, error) {
 	for _, k := range r.totals.keys() {
 		for at, amount := range r.totals[k].amount {
 			lines[at] = append(lines[at], settlement.Line{
-				Kind: statement.Rerate, UID: k.version.subscription.uid, Period: month, Meter: k.meter, Currency: k.currency, Amount: amount,
+				Kind: bill.KindRerate, UID: k.version.subscription.uid, Period: month, Meter: k.meter, Currency: k.currency, Amount: amount,
 				VersionID: k.version.id, Quantity: decimal.FromBig(&r.totals[k].quantity[at], -charge.QuantityDigits),
 			})
 		}

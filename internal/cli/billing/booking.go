@@ -112,7 +112,7 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 // bookedTotals returns the sum of each currency. It returns none for a single manual
 // adjustment, or if a sum overflows.
 func bookedTotals(all []statement.Adjustment) (totals []number) {
-	if len(all) == 1 && all[0].Kind != statement.Rerate {
+	if len(all) == 1 && all[0].Kind != bill.KindRerate {
 		return nil
 	}
 	var sums bill.Sums

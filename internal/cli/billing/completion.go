@@ -25,7 +25,7 @@ const completionTimeout = 5 * time.Second
 // fixedValues are the values of enumerated flags.
 var fixedValues = map[string][]string{
 	"output":        outputFormats,
-	"by":            {"subscription", "cluster", "namespace", "tenant", "account", "offering", "meter", "class", "day", "month", "workload", "usage-namespace", "label:", "namespace-label:"},
+	"by":            keyNames(),
 	"allow":         statements.Waivable,
 	"kind":          {"credit", "correction"},
 	"format":        {"csv", "parquet"},

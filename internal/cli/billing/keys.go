@@ -9,10 +9,31 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-const (
-	repriceByUsage = "Group by `KEY[,KEY]`: subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, label:NAME, namespace-label:NAME"
-	byUsage        = repriceByUsage + ", workload, usage-namespace"
+// The help texts of --by. Repricing has no keys of workloads.
+var (
+	repriceByUsage = "Group by `KEY[,KEY]`: " + keyUsages(false)
+	byUsage        = repriceByUsage + ", " + keyUsages(true)
 )
+
+// keyUsages lists the keys that are, or are not, a part of an amount's origin.
+func keyUsages(ofOrigin bool) string {
+	var usages []string
+	for _, key := range bill.Keys() {
+		if key.OfOrigin() == ofOrigin {
+			usages = append(usages, key.Usage())
+		}
+	}
+	return strings.Join(usages, ", ")
+}
+
+func keyNames() []string {
+	keys := bill.Keys()
+	names := make([]string, len(keys))
+	for i, key := range keys {
+		names[i] = string(key)
+	}
+	return names
+}
 
 // keyTable returns a table with a column for each key, followed by the given ones.
 func keyTable(keys []bill.Key, columns ...string) *table {

@@ -219,7 +219,7 @@ func writeStatementNotes(w io.Writer, s *statement.Statement) {
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		notes := l.Notes
-		if s.Detailed && l.Kind == statement.Charge && l.Source().Custom() && l.Description != string(l.Meter) {
+		if s.Detailed && l.Kind == bill.KindCharge && l.Source().Custom() && l.Description != string(l.Meter) {
 			notes = append([]string{l.Description}, notes...)
 		}
 		for _, note := range notes {

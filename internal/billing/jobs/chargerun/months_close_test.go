@@ -125,9 +125,9 @@ func (p *play) checkStatements() {
 		issued[key] = true
 		for _, l := range s.Lines {
 			got[reference.Item{
-				Account: string(s.NamespaceUID), UID: l.UID, Month: l.Period.String(), Meter: string(l.Meter), Currency: s.Currency, Idle: l.Kind == statement.Idle,
+				Account: string(s.NamespaceUID), UID: l.UID, Month: l.Period.String(), Meter: string(l.Meter), Currency: s.Currency, Idle: l.Kind == bill.KindIdle,
 			}] += int64(l.Exact)
-			if l.Kind == statement.Charge && l.Period != s.Period && s.Period == bill.MonthOf(p.open.Add(-time.Hour)) {
+			if l.Kind == bill.KindCharge && l.Period != s.Period && s.Period == bill.MonthOf(p.open.Add(-time.Hour)) {
 				p.counts["late charges"]++
 			}
 		}
@@ -196,7 +196,7 @@ func (p *play) checkRerating(result statements.BookingResult, before, after map[
 		}
 	}
 	for _, a := range result.Adjustments {
-		if a.Kind == statement.Rerate {
+		if a.Kind == bill.KindRerate {
 			got[fmt.Sprintf("%s %s %s idle=false", a.UID, a.Meter, a.Currency)] += int64(a.Amount)
 		}
 	}
@@ -228,7 +228,7 @@ func (p *play) stated(month bill.Month, account string) map[string]int64 {
 			continue
 		}
 		for _, l := range s.Lines {
-			if l.Kind != statement.Charge || l.Period == s.Period {
+			if l.Kind != bill.KindCharge || l.Period == s.Period {
 				amounts[l.UID+" "+s.Currency] += int64(l.Exact)
 			}
 		}
@@ -263,7 +263,7 @@ func (p *play) checkExport(start time.Time) {
 		if s.Period == month {
 			want[fmt.Sprintf("%s synthetic/%s/%s %s", s.Number, s.Namespace, s.NamespaceUID, s.Currency)] = int64(s.Rounded)
 			for _, l := range s.Lines {
-				if l.Kind == statement.Charge {
+				if l.Kind == bill.KindCharge {
 					needed[l.Period.Start()] = true
 				}
 			}

@@ -76,3 +76,13 @@ func newChange(before, after Sums) (Change, error) {
 	delta, err := after.Minus(before)
 	return Change{Before: before, After: after, Delta: delta}, err
 }
+
+// compareBy returns the first non-zero result of compare.
+func compareBy(keys []Key, compare func(Key) int) int {
+	for _, key := range keys {
+		if order := compare(key); order != 0 {
+			return order
+		}
+	}
+	return 0
+}

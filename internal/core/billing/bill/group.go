@@ -29,7 +29,11 @@ type Group struct {
 // Subscription, meter and day can have a million groups, so it stores compact cells and
 // builds each Group on demand.
 type Grouping struct {
-	keys  []Key
+	keys     []Key
+	resolved []resolvedKey // By the position of the key.
+
+	bySource, byOrigin bool
+
 	total Sums
 	names map[string]string
 
@@ -65,8 +69,13 @@ type cell struct {
 
 // NewGrouping returns an empty Grouping.
 func NewGrouping(keys []Key) *Grouping {
+	resolved := make([]resolvedKey, len(keys))
+	for i, key := range keys {
+		resolved[i] = key.resolve()
+	}
 	return &Grouping{
-		keys: keys, names: map[string]string{}, cohortOf: map[*Version]int32{}, cohortByValues: map[string]int32{}, wordIndex: map[string]int32{},
+		keys: keys, resolved: resolved, bySource: BySource(keys), byOrigin: ByOrigin(keys),
+		names: map[string]string{}, cohortOf: map[*Version]int32{}, cohortByValues: map[string]int32{}, wordIndex: map[string]int32{},
 		origins: []Origin{{}}, originIndex: map[Origin]int32{},
 	}
 }
@@ -99,7 +108,7 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 		c.amount = 0
 		c.forecast = e.Amount
 	}
-	if BySource(g.keys) {
+	if g.bySource {
 		c.meter = g.word(string(g.source(e)))
 	}
 	if slices.Contains(g.keys, ByDay) {
@@ -107,10 +116,11 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 	} else if slices.Contains(g.keys, ByMonth) {
 		c.day = int32(MonthOf(e.Time).Start().Unix() / secondsPerDay) //nolint:gosec // As above.
 	}
-	if ByOrigin(g.keys) {
+	if g.byOrigin {
 		c.origin = g.origin(e.Origin)
 	}
-	if g.cells = append(g.cells, c); len(g.cells) > max(minMerge, 2*g.merged) {
+	g.cells = append(g.cells, c)
+	if len(g.cells) > max(minMerge, 2*g.merged) {
 		g.merge()
 	}
 	return nil
@@ -200,8 +210,8 @@ func (g *Grouping) Groups() iter.Seq[Group] {
 		for rest := g.cells; len(rest) > 0; {
 			first := rest[0]
 			group := Group{Keys: make(map[Key]string, len(g.keys))}
-			for _, key := range g.keys {
-				group.Keys[key] = g.value(first, key)
+			for i, key := range g.keys {
+				group.Keys[key] = g.value(first, &g.resolved[i])
 			}
 			var forecast Sums
 			for ; len(rest) > 0 && g.compare(first, rest[0]) == 0; rest = rest[1:] {
@@ -228,35 +238,31 @@ func (g *Grouping) MarshalJSON() ([]byte, error) {
 	return json.Marshal(slices.AppendSeq([]Group{}, g.Groups()))
 }
 
-func (g *Grouping) value(c cell, key Key) string {
-	if value, ok := g.origins[c.origin].value(key); ok {
-		return value
-	}
-	return Entry{Version: g.cohorts[c.cohort], Meter: g.words[c.meter], Time: time.Unix(int64(c.day)*secondsPerDay, 0)}.Value(key)
-}
-
-func (g *Grouping) compare(a, b cell) int {
-	return compareBy(g.keys, func(key Key) int {
-		switch {
-		case key == ByDay:
-			return cmp.Compare(a.day, b.day)
-		case key == ByMonth:
-			return monthOfDay(a.day).Compare(monthOfDay(b.day))
-		case key != ByMeter && key != ByClass && !key.OfOrigin() && a.cohort == b.cohort:
-			return 0
-		}
-		return strings.Compare(g.value(a, key), g.value(b, key))
+func (g *Grouping) value(c cell, key *resolvedKey) string {
+	return key.valueOf(Entry{
+		Version: g.cohorts[c.cohort], Meter: g.words[c.meter], Time: time.Unix(int64(c.day)*secondsPerDay, 0), Origin: g.origins[c.origin],
 	})
 }
 
-func monthOfDay(day int32) time.Time { return MonthOf(time.Unix(int64(day)*secondsPerDay, 0)).Start() }
-
-// compareBy returns the first non-zero result of compare.
-func compareBy(keys []Key, compare func(Key) int) int {
-	for _, key := range keys {
-		if order := compare(key); order != 0 {
+func (g *Grouping) compare(a, b cell) int {
+	for i := range g.resolved {
+		if order := g.compareBy(&g.resolved[i], a, b); order != 0 {
 			return order
 		}
 	}
 	return 0
 }
+
+func (g *Grouping) compareBy(key *resolvedKey, a, b cell) int {
+	switch {
+	case key.key == ByDay:
+		return cmp.Compare(a.day, b.day)
+	case key.key == ByMonth:
+		return cmp.Compare(monthOfDay(a.day), monthOfDay(b.day))
+	case key.part == versionPart && a.cohort == b.cohort, key.part == sourcePart && a.meter == b.meter:
+		return 0
+	}
+	return strings.Compare(g.value(a, key), g.value(b, key))
+}
+
+func monthOfDay(day int32) Month { return MonthOf(time.Unix(int64(day)*secondsPerDay, 0)) }

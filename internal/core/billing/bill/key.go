@@ -30,7 +30,114 @@ const (
 	ByNamespaceLabel Key = "namespace-label:"
 )
 
-var validKey = regexp.MustCompile(`^(subscription|cluster|namespace|tenant|account|offering|meter|class|day|month|workload|usage-namespace|(namespace-)?label:[A-Za-z0-9][\w./-]*)$`)
+// A part is the part of an Entry that a key reads.
+type part int
+
+const (
+	versionPart part = iota + 1
+	sourcePart
+	timePart
+	originPart
+)
+
+// A keyDefinition has all that parsing, grouping and the command line know about a Key.
+type keyDefinition struct {
+	key  Key
+	part part
+
+	// ofAccounts means that an amount of a whole account has the property of its Version.
+	// Otherwise the value is its [AccountLabel].
+	ofAccounts bool
+
+	// value returns the entry's value. label is the name after the prefix of a label key.
+	value func(e Entry, label string) string
+}
+
+// keyDefinitions are in the order of help texts and completions.
+var keyDefinitions = []keyDefinition{
+	{key: BySubscription, part: versionPart, value: func(e Entry, _ string) string { return e.Version.UID }},
+	{key: ByCluster, part: versionPart, ofAccounts: true, value: func(e Entry, _ string) string { return e.Version.Cluster }},
+	{key: ByNamespace, part: versionPart, value: func(e Entry, _ string) string { return e.Version.Namespace }},
+	{key: ByTenant, part: versionPart, value: func(e Entry, _ string) string { return e.Version.Tenant }},
+	{key: ByAccount, part: versionPart, ofAccounts: true, value: func(e Entry, _ string) string { return e.Version.Account }},
+	{key: ByOffering, part: versionPart, value: func(e Entry, _ string) string { return e.Version.Offering }},
+	{key: ByMeter, part: sourcePart, value: func(e Entry, _ string) string { return string(meter.Name(e.Meter).Meter()) }},
+	{key: ByClass, part: sourcePart, value: func(e Entry, _ string) string { return meter.Name(e.Meter).Class() }},
+	{key: ByDay, part: timePart, value: func(e Entry, _ string) string { return e.Time.UTC().Format(time.DateOnly) }},
+	{key: ByMonth, part: timePart, value: func(e Entry, _ string) string { return MonthOf(e.Time).String() }},
+	{key: ByWorkload, part: originPart, value: func(e Entry, _ string) string { return e.Origin.Workload }},
+	{key: ByUsageNamespace, part: originPart, value: func(e Entry, _ string) string { return e.Origin.Namespace }},
+	{key: ByLabel, part: versionPart, value: func(e Entry, label string) string { return e.Version.Labels[label] }},
+	{key: ByNamespaceLabel, part: versionPart, value: func(e Entry, label string) string { return e.Version.NamespaceLabels[label] }},
+}
+
+// A resolvedKey is a Key with its definition, which is empty if the key is unknown.
+type resolvedKey struct {
+	keyDefinition
+
+	label string
+}
+
+func (k Key) resolve() resolvedKey {
+	prefix := k
+	if i := strings.IndexByte(string(k), ':'); i >= 0 {
+		prefix = k[:i+1]
+	}
+	for i := range keyDefinitions {
+		if keyDefinitions[i].key == prefix {
+			return resolvedKey{keyDefinition: keyDefinitions[i], label: string(k[len(prefix):])}
+		}
+	}
+	return resolvedKey{}
+}
+
+func (k *resolvedKey) valueOf(e Entry) string {
+	if k.value == nil {
+		return ""
+	}
+	if k.part == versionPart && !k.ofAccounts && e.Version.wholeAccount() {
+		return AccountLabel(e.Version.Account)
+	}
+	return k.value(e, k.label)
+}
+
+// Keys returns all keys, with only the prefixes of the label keys.
+func Keys() []Key {
+	keys := make([]Key, len(keyDefinitions))
+	for i := range keyDefinitions {
+		keys[i] = keyDefinitions[i].key
+	}
+	return keys
+}
+
+// Usage returns one of [Keys] as a help text shows it, such as label:NAME.
+func (k Key) Usage() string {
+	if k.isPrefix() {
+		return string(k) + "NAME"
+	}
+	return string(k)
+}
+
+func (k Key) isPrefix() bool { return strings.HasSuffix(string(k), ":") }
+
+var labelName = regexp.MustCompile(`^[A-Za-z0-9][\w./-]*$`)
+
+func (k Key) valid() bool {
+	r := k.resolve()
+	if r.key.isPrefix() {
+		return labelName.MatchString(r.label)
+	}
+	return r.key != ""
+}
+
+func invalidKey(name string) error {
+	usages := make([]string, len(keyDefinitions))
+	for i := range keyDefinitions {
+		usages[i] = keyDefinitions[i].key.Usage()
+	}
+	last := len(usages) - 1
+	return Invalidf("invalid key %q: use %s or %s, such as tenant,label:cost-center", name, strings.Join(usages[:last], ", "), usages[last])
+}
 
 // ParseKeys parses a comma-separated list. It returns an *InputError for an empty,
 // unknown or repeated key.
@@ -40,9 +147,8 @@ func ParseKeys(text string) ([]Key, error) {
 		trimmed := strings.TrimSpace(name)
 		kind, _, _ := strings.Cut(trimmed, ":") // Only a label's name is case-sensitive.
 		key := Key(strings.ToLower(kind) + trimmed[len(kind):])
-		if !validKey.MatchString(string(key)) {
-			return nil, Invalidf("invalid key %q: use subscription, cluster, namespace, tenant, account, offering, meter, class, day, month, "+
-				"workload, usage-namespace, label:NAME or namespace-label:NAME, such as tenant,label:cost-center", name)
+		if !key.valid() {
+			return nil, invalidKey(name)
 		}
 		if slices.Contains(keys, key) {
 			return nil, Invalidf("key %q is repeated: name each key once, such as tenant,meter", key)
@@ -52,10 +158,23 @@ func ParseKeys(text string) ([]Key, error) {
 	return keys, nil
 }
 
+// OfOrigin reports whether the key's value is a part of the [Origin].
+func (k Key) OfOrigin() bool { return k.resolve().part == originPart }
+
+// SplitsSubscriptions reports whether the key's value can differ between the entries of two
+// Subscriptions that have the same cluster, source and time.
+func (k Key) SplitsSubscriptions() bool {
+	part := k.resolve().part
+	return k != ByCluster && (part == versionPart || part == originPart)
+}
+
 // BySource reports whether the keys need each entry's meter or class.
 func BySource(keys []Key) bool {
-	return slices.Contains(keys, ByMeter) || slices.Contains(keys, ByClass)
+	return slices.ContainsFunc(keys, func(k Key) bool { return k.resolve().part == sourcePart })
 }
+
+// ByOrigin reports whether the keys need each entry's [Origin].
+func ByOrigin(keys []Key) bool { return slices.ContainsFunc(keys, Key.OfOrigin) }
 
 // LabelNames returns the label names of the keys with the given prefix, ByLabel or
 // ByNamespaceLabel.
@@ -67,92 +186,4 @@ func LabelNames(keys []Key, prefix Key) []string {
 		}
 	}
 	return names
-}
-
-// A Version holds the properties of one stored version of a Subscription.
-type Version struct {
-	UID, Namespace, Name    string
-	Cluster, Tenant         string
-	Offering                string // NAMESPACE/NAME.
-	Labels, NamespaceLabels map[string]string
-
-	// These name the BillingAccount, if it is needed. The Version of a shortfall or a prepaid
-	// credit has only them and Cluster.
-	Account, AccountUID string
-}
-
-// Cohort returns a text that is equal for the versions that the keys do not tell apart.
-func (v *Version) Cohort(keys []Key) string {
-	var values strings.Builder
-	for _, key := range keys {
-		if key != ByDay && key != ByMonth {
-			values.WriteString(Entry{Version: v}.Value(key))
-			values.WriteByte(0) // PostgreSQL stores no NUL.
-		}
-	}
-	return values.String()
-}
-
-// An Entry is a charge, an adjustment, or a sum of those that agree in every key.
-type Entry struct {
-	Version  *Version
-	Meter    string    // The source: the meter with its class, as in [meter.Name.WithClass].
-	Time     time.Time // Any instant of the entry's day. Only ByDay and ByMonth read it.
-	Currency string
-	Amount   Micros
-
-	// Estimated is true for an amount that is not booked until its month is closed.
-	Estimated bool
-
-	// Kind is set if the entry follows from a contract, AccountUID if that is a
-	// BillingAccount's, and TermID for a discount or a prepaid credit.
-	Kind, AccountUID, TermID string
-
-	Concerns Month // The month of an adjustment or an estimate.
-	Idle     bool  // It is a booked share of idle cost.
-
-	Origin Origin // Set if the keys need it; see [ByOrigin].
-}
-
-// AccountLabel stands for the Subscription, and for each of its properties, in an amount of a
-// BillingAccount as a whole. No name or label value has this form.
-func AccountLabel(account string) string { return "(account " + account + ")" }
-
-// wholeAccount reports whether the Version is that of a shortfall or a prepaid credit.
-func (v *Version) wholeAccount() bool { return v != nil && v.UID == "" && v.Account != "" }
-
-// Value returns the entry's value for a key, or "" if it has none.
-func (e Entry) Value(key Key) string {
-	if value, ok := e.Origin.value(key); ok {
-		return value
-	}
-	if e.Version.wholeAccount() && !slices.Contains([]Key{ByCluster, ByAccount, ByMeter, ByClass, ByDay, ByMonth}, key) {
-		return AccountLabel(e.Version.Account)
-	}
-	switch key { //nolint:exhaustive // The label prefixes follow.
-	case BySubscription:
-		return e.Version.UID
-	case ByCluster:
-		return e.Version.Cluster
-	case ByNamespace:
-		return e.Version.Namespace
-	case ByTenant:
-		return e.Version.Tenant
-	case ByAccount:
-		return e.Version.Account
-	case ByOffering:
-		return e.Version.Offering
-	case ByMeter:
-		return string(meter.Name(e.Meter).Meter())
-	case ByClass:
-		return meter.Name(e.Meter).Class()
-	case ByDay:
-		return e.Time.UTC().Format(time.DateOnly)
-	case ByMonth:
-		return e.Time.UTC().Format(monthLayout)
-	}
-	if name, ok := strings.CutPrefix(string(key), string(ByLabel)); ok {
-		return e.Version.Labels[name]
-	}
-	return e.Version.NamespaceLabels[strings.TrimPrefix(string(key), string(ByNamespaceLabel))]
 }

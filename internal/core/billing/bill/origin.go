@@ -2,7 +2,6 @@ package bill
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 )
 
@@ -23,12 +22,6 @@ var (
 	OtherNamespaces    = otherOrigin("other namespaces") // Those that the caller may not read.
 )
 
-// contractOrigins are keyed by Entry.Kind.
-var contractOrigins = map[string]Origin{
-	"terms": otherOrigin("monthly terms"), "discount": otherOrigin("discounts"),
-	"shortfall": otherOrigin("shortfall"), "prepaid": otherOrigin("prepaid credit"),
-}
-
 func otherOrigin(name string) Origin {
 	return Origin{Namespace: "(" + name + ")", Workload: "(" + name + ")"}
 }
@@ -44,25 +37,7 @@ func WorkloadOrigin(namespace, kind, name string) Origin {
 }
 
 // AdjustmentOrigin returns the Origin of an entry that is not a charge.
-func (e Entry) AdjustmentOrigin() Origin {
-	if e.Kind == "" && (e.Idle || e.Estimated) {
-		return IdleShares
-	}
-	return cmp.Or(contractOrigins[e.Kind], Adjustments)
-}
-
-// OfOrigin reports whether the key's value is a part of the [Origin].
-func (k Key) OfOrigin() bool { return k == ByWorkload || k == ByUsageNamespace }
-
-// ByOrigin reports whether the keys need each entry's [Origin].
-func ByOrigin(keys []Key) bool { return slices.ContainsFunc(keys, Key.OfOrigin) }
+func (e Entry) AdjustmentOrigin() Origin { return cmp.Or(e.Kind.Definition().Origin, Adjustments) }
 
 // IsPlaceholder reports whether a key's value is in parentheses, and so names no object.
 func IsPlaceholder(value string) bool { return strings.HasPrefix(value, "(") }
-
-func (o Origin) value(key Key) (string, bool) {
-	if key == ByWorkload {
-		return o.Workload, true
-	}
-	return o.Namespace, key == ByUsageNamespace
-}

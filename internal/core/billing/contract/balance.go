@@ -69,7 +69,7 @@ func (a *Account) StatementBalances(s *statement.Statement, drawn Balances) (all
 			continue
 		}
 		taken := drawn[c.Key(a.UID)]
-		used := slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Kind == statement.Prepaid && l.TermID == c.ID })
+		used := slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return l.Kind == bill.KindPrepaid && l.TermID == c.ID })
 		usable := taken < granted && !c.EndsBefore(s.Period)
 		if used || usable {
 			b := statement.Balance{ID: c.ID, Granted: bill.Micros(granted), From: c.From, Until: c.Until}

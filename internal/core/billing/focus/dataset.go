@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Dataset builds the rows of one cluster's monthly billing export, in the format
@@ -65,7 +65,8 @@ func (d *Dataset) Charge(c *Charge) Row {
 func (r *Row) setPrices(sku string, quantity *big.Int, unit string, list, contracted money.Micros) {
 	r[fieldUnitPrice] = formatMicros(list)
 	r[fieldListCost] = formatProduct(quantity, list)
-	r[fieldContractedPrice], r[fieldContractedCost] = r[fieldUnitPrice], r[fieldListCost]
+	r[fieldContractedPrice] = r[fieldUnitPrice]
+	r[fieldContractedCost] = r[fieldListCost]
 	if contracted != list {
 		r[fieldContractedPrice] = formatMicros(contracted)
 		r[fieldContractedCost] = formatProduct(quantity, contracted)
@@ -98,23 +99,38 @@ func (c *Charge) pricingQuantity() *big.Int {
 
 // Adjustment returns the row of an adjustment.
 func (d *Dataset) Adjustment(a *Adjustment) Row {
-	r := d.unpricedRow(&a.Entry, a.Kind+": "+a.Reason+a.discountNote())
-	switch kind := statement.Kind(a.Kind); {
-	case kind == statement.Shortfall, kind == statement.Terms && a.Amount > 0:
-		// Usage needs a price, so the amount is that of one unit. Nothing is consumed.
-		r[fieldCategory] = "Usage"
-		r[fieldSkuMeter] = cmp.Or(string(a.Meter.Meter()), a.Kind)
-		r[fieldConsumedQuantity] = formatFixed(new(big.Int), quantityScale)
-		r[fieldConsumedUnit] = "Units"
-		quantity := new(big.Int).Mul(oneUnit, big.NewInt(int64(cmp.Compare(a.Amount, 0))))
-		r.setPrices(strings.TrimSuffix(a.Kind+"/"+string(a.Meter), "/"), quantity, "Units", magnitude(a.Amount), magnitude(a.Amount+a.reduction))
-	case kind == statement.Credit, kind.Contractual():
+	r := d.unpricedRow(&a.Entry, string(a.Kind)+": "+a.Reason+a.discountNote())
+	switch a.Kind.Definition().Category {
+	case bill.AlwaysUsage:
+		r.setUsage(a)
+	case bill.AlwaysCredit:
 		r[fieldCategory] = "Credit"
-	case a.Meter != "" && r[fieldClass] != "":
+	case bill.UsageOrCredit:
+		if a.Amount > 0 {
+			r.setUsage(a)
+		} else {
+			r[fieldCategory] = "Credit"
+		}
+	case bill.Unpriced:
 		// FOCUS allows Usage and Purchase without a price only for corrections.
-		r[fieldCategory] = category(a.Meter)
+		if a.Meter != "" && r[fieldClass] != "" {
+			r[fieldCategory] = category(a.Meter)
+		}
+	case bill.Priced: // Only a Charge is.
 	}
 	return r
+}
+
+// setUsage makes an adjustment a Usage row. That needs a price, so the amount is that of one
+// unit. Nothing is consumed.
+func (r *Row) setUsage(a *Adjustment) {
+	kind := string(a.Kind)
+	r[fieldCategory] = "Usage"
+	r[fieldSkuMeter] = cmp.Or(string(a.Meter.Meter()), kind)
+	r[fieldConsumedQuantity] = formatFixed(new(big.Int), quantityScale)
+	r[fieldConsumedUnit] = "Units"
+	quantity := new(big.Int).Mul(oneUnit, big.NewInt(int64(cmp.Compare(a.Amount, 0))))
+	r.setPrices(strings.TrimSuffix(kind+"/"+string(a.Meter), "/"), quantity, "Units", magnitude(a.Amount), magnitude(a.Amount+a.reduction))
 }
 
 // Rounding returns the row for the difference between the rounded and the exact amount of

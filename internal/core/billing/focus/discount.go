@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A discountKey identifies the amounts of a Subscription that share a discount.
@@ -44,7 +44,7 @@ func (e *Entries) ApplyDiscounts(term func(*Entry) *contract.Discount) {
 		}
 	}
 	for i := range e.Adjustments {
-		if a := &e.Adjustments[i]; a.Account != nil && a.Kind != string(statement.Credit) {
+		if a := &e.Adjustments[i]; a.Account != nil && a.Kind != bill.KindCredit {
 			groupOf(months, a.discountKey(), term(&a.Entry)).add(&a.Entry, a)
 			groupOf(bookings, bookingKey{a.discountKey(), a.ID}, term(&a.Entry)).add(&a.Entry, a)
 		}
@@ -60,7 +60,7 @@ func (e *Entries) ApplyDiscounts(term func(*Entry) *contract.Discount) {
 			g.apply()
 		}
 	}
-	e.Adjustments = slices.DeleteFunc(e.Adjustments, func(a Adjustment) bool { return a.Kind == string(statement.Discount) && a.Amount == 0 })
+	e.Adjustments = slices.DeleteFunc(e.Adjustments, func(a Adjustment) bool { return a.Kind == bill.KindDiscount && a.Amount == 0 })
 }
 
 func (e *Entry) discountKey() discountKey {
@@ -77,7 +77,7 @@ func groupOf[K comparable](groups map[K]*discountGroup, key K, term *contract.Di
 
 // add adds an entry, which is that of a unless it is a charge.
 func (g *discountGroup) add(e *Entry, a *Adjustment) {
-	if a != nil && a.Kind == string(statement.Discount) {
+	if a != nil && a.Kind == bill.KindDiscount {
 		g.booked = append(g.booked, a)
 	} else {
 		g.reduced = append(g.reduced, e)

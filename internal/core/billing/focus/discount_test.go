@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -26,7 +27,7 @@ func TestApplyDiscounts(t *testing.T) {
 		return all
 	}
 	booked := func(id, kind string, amount money.Micros) Adjustment {
-		return Adjustment{Entry: entry(amount), ID: id, Kind: kind}
+		return Adjustment{Entry: entry(amount), ID: id, Kind: bill.Kind(kind)}
 	}
 	cases := map[string]struct {
 		entries Entries

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
@@ -49,7 +50,7 @@ func TestRows(t *testing.T) {
 		return Entry{Subscription: web, Start: month, End: month.AddDate(0, 1, 0), Meter: meter, Currency: "EUR", Amount: amount, Statement: "prod-000007", Line: 3}
 	}
 	adjustment := func(month time.Time, kind string, meter meter.Name) Row {
-		return d.Adjustment(&Adjustment{Entry: entry(month, meter, -1_500_000), Kind: kind, Reason: "outage"})
+		return d.Adjustment(&Adjustment{Entry: entry(month, meter, -1_500_000), Kind: bill.Kind(kind), Reason: "outage"})
 	}
 	type values = map[string]string
 	cases := map[string]struct {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
@@ -83,6 +84,7 @@ func (c *Charge) used() *big.Int { return cmp.Or(c.Used, c.Quantity) }
 type Adjustment struct {
 	Entry
 
-	ID, Kind, Reason string
-	TermID           string // Of a discount or a prepaid credit.
+	Kind       bill.Kind
+	ID, Reason string
+	TermID     string // Of a discount or a prepaid credit.
 }

@@ -78,6 +78,7 @@ func (s Subscription) Project(month bill.Month, byDay bool) ([]bill.Entry, error
 	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), rest.Split(byDay))
 	shares, err := s.extrapolate(s.Idle, month.Start(), rest.Split(byDay))
 	for i := range shares {
+		shares[i].Kind = bill.KindIdle
 		shares[i].Estimated = true
 	}
 	return slices.DeleteFunc(slices.Concat(fees, usage, shares), func(e bill.Entry) bool { return e.Amount == 0 }), cmp.Or(usageErr, err)

@@ -9,7 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // applyDiscounts returns a line for each Subscription and source that a discount reduces.
@@ -34,7 +33,7 @@ func (s *settling) applyDiscounts() (due []Line, _ error) {
 		}
 		for _, k := range keys {
 			factor := new(big.Rat).Quo(k.discount.Percent.Rat(), big.NewRat(-100, 1))
-			lines, err := apportion(reduced[k], Line{Kind: statement.Discount, AccountUID: a.UID, TermID: k.discount.ID}, factor)
+			lines, err := apportion(reduced[k], Line{Kind: bill.KindDiscount, AccountUID: a.UID, TermID: k.discount.ID}, factor)
 			if err != nil {
 				return nil, err
 			}
@@ -61,7 +60,7 @@ func (s *settling) addShortfalls() (due []Line, _ error) {
 			return nil, err
 		}
 		if total < least {
-			due = append(due, Line{Kind: statement.Shortfall, Period: s.month, Currency: a.Minimum.Currency, Amount: least - total, AccountUID: a.UID})
+			due = append(due, Line{Kind: bill.KindShortfall, Period: s.month, Currency: a.Minimum.Currency, Amount: least - total, AccountUID: a.UID})
 		}
 	}
 	return due, nil
@@ -77,7 +76,7 @@ func minimumApplies(a *contract.Account, month bill.Month, owed []Line) bool {
 		return true
 	}
 	deletedBefore := !a.DeletedAt.IsZero() && !a.DeletedAt.After(month.Start())
-	return !deletedBefore && slices.ContainsFunc(owed, func(l Line) bool { return l.Kind == statement.Charge })
+	return !deletedBefore && slices.ContainsFunc(owed, func(l Line) bool { return l.Kind == bill.KindCharge })
 }
 
 // drawCredits returns what prepaid credits pay, and records what was available of each.
@@ -130,7 +129,7 @@ func (s *settling) draw(a *contract.Account) (due []Line, _ error) {
 		credits := byCurrency[currency]
 		for i, amount := range contract.Draw(credits, byMeter, total) {
 			if amount != 0 {
-				due = append(due, Line{Kind: statement.Prepaid, Period: s.month, Currency: currency, Amount: -amount, AccountUID: a.UID, TermID: credits[i].ID})
+				due = append(due, Line{Kind: bill.KindPrepaid, Period: s.month, Currency: currency, Amount: -amount, AccountUID: a.UID, TermID: credits[i].ID})
 			}
 		}
 	}
@@ -154,7 +153,7 @@ func sum(lines []Line, currency string) (total money.Micros, err error) {
 func Draws(lines []Line) contract.Balances {
 	drawn := contract.Balances{}
 	for _, l := range lines {
-		if l.Kind == statement.Prepaid {
+		if l.Kind == bill.KindPrepaid {
 			drawn[l.Credit()] -= l.Amount
 		}
 	}
@@ -167,7 +166,7 @@ func Draws(lines []Line) contract.Balances {
 func LimitDraws(difference, unbooked []Line) (limited []Line) {
 	due := Draws(unbooked)
 	for _, l := range difference {
-		if l.Kind == statement.Prepaid && l.Amount < 0 {
+		if l.Kind == bill.KindPrepaid && l.Amount < 0 {
 			draw := min(-l.Amount, due[l.Credit()])
 			l.Amount = -max(0, draw)
 		}

@@ -15,7 +15,7 @@ import (
 
 // A stepKey identifies the lines of a month that one statement line adds up.
 type stepKey struct {
-	kind     statement.Kind
+	kind     bill.Kind
 	payer    string // The uid of the account or, for monthly terms, of the Subscription.
 	source   meter.Name
 	termID   string
@@ -36,12 +36,12 @@ func (r ContractResult) Explain() Explanation {
 	for i := range r.Pools {
 		p := &r.Pools[i]
 		for _, uid := range p.UIDs {
-			e.pools[stepKey{kind: statement.Terms, payer: uid, source: p.Meter, currency: p.Currency}] = p
+			e.pools[stepKey{kind: bill.KindTerms, payer: uid, source: p.Meter, currency: p.Currency}] = p
 		}
 	}
 	for _, l := range r.Due {
 		key := stepKey{kind: l.Kind, payer: l.AccountUID, termID: l.TermID, currency: l.Currency}
-		if l.Kind == statement.Terms {
+		if l.Kind == bill.KindTerms {
 			key.payer = l.UID
 			key.source = l.Meter
 		}
@@ -51,12 +51,12 @@ func (r ContractResult) Explain() Explanation {
 		a := &r.Record.Accounts[i]
 		e.accounts[a.UID] = a
 		for _, l := range r.Owed[a.UID] {
-			if l.Kind.Step() < statement.Shortfall.Step() {
-				e.bases[stepKey{kind: statement.Shortfall, payer: a.UID, currency: l.Currency}] += l.Amount
+			if l.Kind.Step() < bill.KindShortfall.Step() {
+				e.bases[stepKey{kind: bill.KindShortfall, payer: a.UID, currency: l.Currency}] += l.Amount
 			}
 			d := a.Discount(l.Meter)
-			if d != nil && l.Kind.Step() < statement.Discount.Step() {
-				e.bases[stepKey{kind: statement.Discount, payer: a.UID, termID: d.ID, currency: l.Currency}] += l.Amount
+			if d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
+				e.bases[stepKey{kind: bill.KindDiscount, payer: a.UID, termID: d.ID, currency: l.Currency}] += l.Amount
 			}
 		}
 	}
@@ -67,7 +67,7 @@ func (r ContractResult) Explain() Explanation {
 // readers of s may see the figures of a pool of several Subscriptions.
 func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown func(*Pool) bool) statement.LineDetails {
 	key := stepKey{kind: l.Kind, payer: s.AccountUID, termID: l.TermID, currency: s.Currency}
-	if l.Kind == statement.Terms {
+	if l.Kind == bill.KindTerms {
 		key.payer = l.UID
 		key.source = l.Source()
 	}
@@ -78,11 +78,11 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 	switch pool := e.pools[key]; {
 	case pool != nil && (len(pool.UIDs) == 1 || shown(pool)):
 		d.Terms = pool.details()
-	case l.Kind == statement.Discount && discount >= 0:
+	case l.Kind == bill.KindDiscount && discount >= 0:
 		d.Percent = account.Discounts[discount].Percent
 		d.Meters = account.Discounts[discount].Meters
 		d.Base = bill.Micros(e.bases[key])
-	case l.Kind == statement.Shortfall && account.Minimum != nil:
+	case l.Kind == bill.KindShortfall && account.Minimum != nil:
 		minimum, _ := account.Minimum.Micros() // Settle has checked it.
 		d.Minimum = bill.Micros(minimum)
 		d.Base = bill.Micros(e.bases[key])

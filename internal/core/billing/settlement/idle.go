@@ -9,7 +9,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/idle"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // Idle holds the inputs for dividing one month's idle cost.
@@ -119,7 +118,7 @@ func (s *settling) shareIdle() ([]Line, error) {
 func shareLines(division *idle.Division, month bill.Month) (lines []Line) {
 	for _, share := range division.Shares() {
 		lines = append(lines, Line{
-			Kind: statement.Idle, UID: share.UID, VersionID: share.VersionID, Period: month, Meter: share.Meter,
+			Kind: bill.KindIdle, UID: share.UID, VersionID: share.VersionID, Period: month, Meter: share.Meter,
 			Currency: share.Currency, Amount: share.Amount,
 		})
 	}

@@ -11,12 +11,11 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Line is an exact amount that a Subscription or an account is billed.
 type Line struct {
-	Kind         statement.Kind
+	Kind         bill.Kind
 	UID          string // Empty for a shortfall or a prepaid credit.
 	VersionID    int64
 	Period       bill.Month // The month concerned.
@@ -35,7 +34,7 @@ type Line struct {
 
 // Unbooked reports whether Settle has computed the line, so that only a close or a
 // re-rating stores it.
-func (l Line) Unbooked() bool { return l.Kind != statement.Charge && l.AdjustmentID == "" }
+func (l Line) Unbooked() bool { return l.Kind != bill.KindCharge && l.AdjustmentID == "" }
 
 // Entry returns the line as an entry of a bill, at the start of its month.
 func (l Line) Entry(v *bill.Version) bill.Entry {
@@ -43,11 +42,14 @@ func (l Line) Entry(v *bill.Version) bill.Entry {
 		Version: v, Meter: string(l.Meter), Time: l.Period.Start(), Concerns: l.Period, Currency: l.Currency,
 		Amount: bill.Micros(l.Amount), AccountUID: l.AccountUID, TermID: l.TermID,
 	}
-	if l.Kind.Contractual() {
-		e.Kind = string(l.Kind)
+	if l.Kind != bill.KindCharge {
+		e.Kind = l.Kind
 	}
 	return e
 }
+
+// Reason returns the reason that a close stores with the line.
+func (l Line) Reason() string { return l.Kind.Reason(string(l.Meter), l.TermID) }
 
 // Credit returns the credit that a line of kind Prepaid draws on.
 func (l Line) Credit() contract.CreditKey {

@@ -14,7 +14,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 var january = bill.MonthNamed("2027-01")
@@ -61,7 +60,7 @@ func layer(id, uid string, from int, rate money.Micros) *rerating.Layer {
 func TestIdleStep(t *testing.T) {
 	booked := func(amount money.Micros, uids ...string) (lines []Line) {
 		for _, uid := range uids {
-			lines = append(lines, Line{Kind: statement.Idle, UID: uid, Period: bill.MonthNamed("2027-01"), Meter: meter.CPUHour, AdjustmentID: "idle:2027-01", Currency: "EUR", Amount: amount})
+			lines = append(lines, Line{Kind: bill.KindIdle, UID: uid, Period: bill.MonthNamed("2027-01"), Meter: meter.CPUHour, AdjustmentID: "idle:2027-01", Currency: "EUR", Amount: amount})
 		}
 		return lines
 	}
@@ -117,7 +116,7 @@ func TestIdleStep(t *testing.T) {
 
 func TestLinesAreInTheOrderOfTheSteps(t *testing.T) {
 	result, err := Settle([]Line{
-		{Kind: statement.Credit, AdjustmentID: "c"}, {Kind: statement.Rerate, AdjustmentID: "r"}, {Kind: statement.Charge},
+		{Kind: bill.KindCredit, AdjustmentID: "c"}, {Kind: bill.KindRerate, AdjustmentID: "r"}, {Kind: bill.KindCharge},
 	}, Month{Month: january, Idle: twoHours()})
 	got := make([]string, 0, len(result.Lines))
 	for _, l := range result.Lines {

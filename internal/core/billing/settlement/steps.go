@@ -6,21 +6,20 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // steps are the computed steps of a month, in order. Each returns the lines that it adds to the
 // month's charges, corrections and re-ratings, and sees those of the steps before it. Manual
 // credits follow the last step, so no step sees them.
 var steps = []struct {
-	kind    statement.Kind
+	kind    bill.Kind
 	compute func(*settling) ([]Line, error)
 }{
-	{statement.Terms, (*settling).applyTerms},
-	{statement.Idle, (*settling).shareIdle},
-	{statement.Discount, (*settling).applyDiscounts},
-	{statement.Shortfall, (*settling).addShortfalls},
-	{statement.Prepaid, (*settling).drawCredits},
+	{bill.KindTerms, (*settling).applyTerms},
+	{bill.KindIdle, (*settling).shareIdle},
+	{bill.KindDiscount, (*settling).applyDiscounts},
+	{bill.KindShortfall, (*settling).addShortfalls},
+	{bill.KindPrepaid, (*settling).drawCredits},
 }
 
 // settling is the state of one month while its steps run.

@@ -5,10 +5,10 @@ import (
 	"math/big"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
-	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // A Pool is the usage to which monthly terms were applied together.
@@ -66,7 +66,7 @@ func (s *settling) applyTerms() (due []Line, _ error) {
 		// A pool with the quantity Q, the weighted quantity W and the charges A costs A × W ÷ Q.
 		pool.Weighing = key.terms.Weigh(pool.Quantity)
 		factor := new(big.Rat).Quo(pool.Weighted.Sub(pool.Quantity).Rat(), pool.Quantity.Rat())
-		lines, err := apportion(members[key], Line{Kind: statement.Terms, AccountUID: key.account}, factor)
+		lines, err := apportion(members[key], Line{Kind: bill.KindTerms, AccountUID: key.account}, factor)
 		if err != nil {
 			return nil, err
 		}
@@ -78,7 +78,7 @@ func (s *settling) applyTerms() (due []Line, _ error) {
 
 // poolOf returns the zero key for a line to which no monthly terms apply.
 func (c *Contract) poolOf(l Line) poolKey {
-	if l.Kind != statement.Charge && l.Kind != statement.Rerate {
+	if l.Kind != bill.KindCharge && l.Kind != bill.KindRerate {
 		return poolKey{}
 	}
 	applied := c.Terms.Of(l.UID, l.Meter)

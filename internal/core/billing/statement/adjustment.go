@@ -11,7 +11,7 @@ import (
 // An Adjustment is a signed amount that is billed in addition to the charges.
 type Adjustment struct {
 	ID            string      `json:"id"`
-	Kind          Kind        `json:"kind"`
+	Kind          bill.Kind   `json:"kind"`
 	UID           string      `json:"uid"`
 	Namespace     string      `json:"namespace"`
 	Name          string      `json:"name"`

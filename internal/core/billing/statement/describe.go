@@ -7,22 +7,20 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
-var stepTitles = map[Kind]string{
-	Charge: "Fees and usage", Correction: "Corrections", Rerate: "Price corrections", Terms: "Allowances and volume pricing", Idle: "Shares of idle capacity",
-	Discount: "Discounts", Shortfall: "Shortfall to the monthly minimum", Prepaid: "Paid from prepaid credit", Credit: "Credits",
-}
-
 // Describe sets the steps, and the description, unit and notes of each line. They follow from
 // the other fields, and are not stored.
 func (s *Statement) Describe() {
-	sums := make([]*big.Rat, len(steps))
+	kinds := bill.Kinds()
+	sums := make([]*big.Rat, len(kinds))
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		l.Description, l.Unit = s.description(l), s.unit(l)
+		l.Description = s.description(l)
+		l.Unit = s.unit(l)
 		l.Notes = s.notes(l)
 		if step := l.Kind.Step(); step >= 0 {
 			amount := parseAmount(l.Amount)
@@ -33,7 +31,8 @@ func (s *Statement) Describe() {
 	subtotal := new(big.Rat)
 	for i, sum := range sums {
 		if sum != nil {
-			s.Steps = append(s.Steps, Step{Kind: steps[i], Description: stepTitles[steps[i]], Amount: s.format(sum), Subtotal: s.format(subtotal.Add(subtotal, sum))})
+			subtotal.Add(subtotal, sum)
+			s.Steps = append(s.Steps, Step{Kind: kinds[i].Kind, Description: kinds[i].Title, Amount: s.format(sum), Subtotal: s.format(subtotal)})
 		}
 	}
 }
@@ -67,7 +66,7 @@ func (s *Statement) Customer() string {
 func (s *Statement) Used(creditID string) string {
 	used := new(big.Rat)
 	for i := range s.Lines {
-		if l := &s.Lines[i]; l.Kind == Prepaid && l.TermID == creditID {
+		if l := &s.Lines[i]; l.Kind == bill.KindPrepaid && l.TermID == creditID {
 			used.Sub(used, parseAmount(l.Amount))
 		}
 	}
@@ -111,27 +110,19 @@ func (s *Statement) title(source meter.Name) string {
 }
 
 func (s *Statement) description(l *Line) string {
-	switch l.Kind {
-	case Charge:
+	if l.Kind == bill.KindCharge {
 		return s.title(l.Source())
-	case Credit:
-		return "Credit"
-	case Correction:
-		return "Correction"
-	case Rerate:
-		return "Price correction: " + s.title(l.Source())
-	case Idle:
-		return "Share of idle capacity: " + s.title(l.Source())
-	case Terms:
-		return stepTitles[Terms] + ": " + s.title(l.Source())
-	case Discount:
-		return "Discount: " + l.TermID
-	case Shortfall:
-		return stepTitles[Shortfall]
-	case Prepaid:
-		return "Prepaid credit: " + l.TermID
 	}
-	return string(l.Kind)
+	kind := l.Kind.Definition()
+	switch kind.Subject {
+	case bill.OfSource:
+		return kind.Name + ": " + s.title(l.Source())
+	case bill.OfTerm:
+		return kind.Name + ": " + l.TermID
+	case bill.OfNothing:
+		return kind.Name
+	}
+	return string(l.Kind) // A later release has issued the statement.
 }
 
 var periodUnits = map[string]string{"mo": "month", "d": "day", "h": "hour", "m": "minute", "s": "second"}
@@ -166,7 +157,7 @@ func (s *Statement) notes(l *Line) (notes []string) {
 		notes = append(notes, l.Reason+" ("+reference+")")
 	}
 	switch {
-	case l.Kind == Charge && l.Period != s.Period:
+	case l.Kind == bill.KindCharge && l.Period != s.Period:
 		notes = append(notes, "For "+month+", and not billed before.")
 	case l.Terms != nil:
 		notes = append(notes, s.termsNotes(l)...)
@@ -175,7 +166,7 @@ func (s *Statement) notes(l *Line) (notes []string) {
 	case l.Minimum != 0 && l.Base >= l.Minimum:
 		notes = append(notes, fmt.Sprintf("The minimum of %s for %s is now reached.", s.Money(l.Minimum), month))
 	case l.Minimum != 0:
-		notes = append(notes, fmt.Sprintf("Minimum of %s, less %s charged for %s after discounts.", s.Money(l.Minimum), s.quote(l.Base, l.Period, before(Shortfall)), month))
+		notes = append(notes, fmt.Sprintf("Minimum of %s, less %s charged for %s after discounts.", s.Money(l.Minimum), s.quote(l.Base, l.Period, before(bill.KindShortfall)), month))
 	}
 	if l.Proration != "" && len(l.Prices) > 0 {
 		notes = append(notes, prorationNote(l))
@@ -272,7 +263,7 @@ func (s *Statement) termsNotes(l *Line) []string {
 		notes = append(notes, fmt.Sprintf("%s: %s at %s%% of the price.", name, number(tier.Quantity), tier.Percent))
 	}
 	result := fmt.Sprintf("That equals %s at the full price: %s instead of %s.", number(t.Payable),
-		s.quote(t.Due, l.Period, pooled(l, Idle)), s.quote(t.Charged, l.Period, pooled(l, Terms)))
+		s.quote(t.Due, l.Period, pooled(l, bill.KindIdle)), s.quote(t.Charged, l.Period, pooled(l, bill.KindTerms)))
 	if t.Pooled > 0 {
 		result += " This line is this subscription's part of the difference."
 	}

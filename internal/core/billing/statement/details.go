@@ -128,8 +128,8 @@ type Tier struct {
 
 // A Step is the sum of a statement's rounded lines of one kind.
 type Step struct {
-	Kind        Kind   `json:"kind"`
-	Description string `json:"description"`
-	Amount      string `json:"amount"`   // In currency units.
-	Subtotal    string `json:"subtotal"` // Of this step and those before it.
+	Kind        bill.Kind `json:"kind"`
+	Description string    `json:"description"`
+	Amount      string    `json:"amount"`   // In currency units.
+	Subtotal    string    `json:"subtotal"` // Of this step and those before it.
 }

@@ -25,12 +25,12 @@ func (s *Statement) quote(amount bill.Micros, period bill.Month, selected func(*
 }
 
 // before selects the lines of the steps that precede a kind.
-func before(kind Kind) func(*Line) bool {
+func before(kind bill.Kind) func(*Line) bool {
 	return func(l *Line) bool { return l.Kind.Step() < kind.Step() }
 }
 
 // pooled selects the lines before a kind that share the monthly terms of a line.
-func pooled(terms *Line, kind Kind) func(*Line) bool {
+func pooled(terms *Line, kind bill.Kind) func(*Line) bool {
 	return func(l *Line) bool {
 		return before(kind)(l) && l.Source() == terms.Source() && (l.UID == terms.UID || terms.Terms.Pooled > 0 && l.Offering == terms.Offering)
 	}
@@ -41,14 +41,14 @@ func (s *Statement) discounted(discount *Line) func(*Line) bool {
 	covers := func(d, l *Line) bool { return len(d.Meters) == 0 || slices.Contains(d.Meters, l.Source().Meter()) }
 	var larger []*Line
 	for i := range s.Lines {
-		if d := &s.Lines[i]; d.Kind == Discount && d.Period == discount.Period && d.TermID != discount.TermID {
+		if d := &s.Lines[i]; d.Kind == bill.KindDiscount && d.Period == discount.Period && d.TermID != discount.TermID {
 			if order := d.Percent.Cmp(discount.Percent); order > 0 || order == 0 && d.TermID < discount.TermID {
 				larger = append(larger, d)
 			}
 		}
 	}
 	return func(l *Line) bool {
-		return before(Discount)(l) && covers(discount, l) && !slices.ContainsFunc(larger, func(d *Line) bool { return covers(d, l) })
+		return before(bill.KindDiscount)(l) && covers(discount, l) && !slices.ContainsFunc(larger, func(d *Line) bool { return covers(d, l) })
 	}
 }
 

@@ -19,7 +19,7 @@ func TestNotesQuoteTheLines(t *testing.T) {
 	lines[1].Terms = &MonthlyTerms{Charged: 105_826_000, Due: 52_913_000}
 	lines[2].Percent, lines[2].Base = decimal.FromInt(10), 52_913_000
 	lines[3].Minimum, lines[3].Base = 100e6, 47_621_700
-	for i, kind := range []Kind{Charge, Terms, Discount, Shortfall} {
+	for i, kind := range []bill.Kind{bill.KindCharge, bill.KindTerms, bill.KindDiscount, bill.KindShortfall} {
 		if lines[i].Kind, lines[i].Period = kind, bill.MonthNamed("2027-01"); i < 2 {
 			lines[i].UID, lines[i].Meter = "a", "cpuHour"
 		}

@@ -24,41 +24,6 @@ const DetailedFormat = 3
 // MonthlyIdleFormat is the first format, which divided idle cost by month and not by hour.
 const MonthlyIdleFormat = 1
 
-// A Kind is the origin of a line.
-type Kind string
-
-// The kinds. All but Charge are adjustments, which are billed in addition to the hourly
-// charges. A Rerate is the difference that other prices make to a month, and Idle a
-// share of the cluster's idle cost.
-const (
-	Charge     Kind = "charge"
-	Credit     Kind = "credit"
-	Correction Kind = "correction"
-	Rerate     Kind = "rerate"
-	Idle       Kind = "idle"
-)
-
-// The kinds that follow from a contract: an Offering's monthly terms, and an account's
-// discounts, shortfall to its minimum and prepaid credits.
-const (
-	Terms     Kind = "terms"
-	Discount  Kind = "discount"
-	Shortfall Kind = "shortfall"
-	Prepaid   Kind = "prepaid"
-)
-
-// steps is the order of a settlement. A step sees the lines of those before it.
-var steps = []Kind{Charge, Correction, Rerate, Terms, Idle, Discount, Shortfall, Prepaid, Credit}
-
-// Step returns the kind's position in a settlement.
-func (k Kind) Step() int { return slices.Index(steps, k) }
-
-// Contractual reports whether the kind follows from a contract.
-func (k Kind) Contractual() bool { return k == Terms || k.PerAccount() }
-
-// PerAccount reports whether a statement has the kind for its account as a whole.
-func (k Kind) PerAccount() bool { return k == Discount || k == Shortfall || k == Prepaid }
-
 // Optional is text whose empty value is null in JSON.
 type Optional string
 
@@ -121,7 +86,7 @@ type LineKey struct {
 	Name         string     `json:"name"`
 	UID          string     `json:"uid"`
 	Period       bill.Month `json:"period"` // The month concerned, which may precede the statement's.
-	Kind         Kind       `json:"kind"`
+	Kind         bill.Kind  `json:"kind"`
 	Meter        Optional   `json:"meter"`
 	AdjustmentID Optional   `json:"adjustmentId"`
 	Class        string     `json:"class,omitempty"`

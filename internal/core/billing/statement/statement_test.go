@@ -84,7 +84,7 @@ func TestRoundReportsOverflow(t *testing.T) {
 // entries. "1.3" is line 3 of statement 1.
 func TestBuildGroupsAndOrders(t *testing.T) {
 	entry := func(account Account, currency, name, period string, version int64, amount money.Micros) Entry {
-		return Entry{Account: account, Currency: currency, LineKey: LineKey{Name: name, Period: bill.MonthNamed(period), Kind: Charge}, VersionID: version, Amount: amount}
+		return Entry{Account: account, Currency: currency, LineKey: LineKey{Name: name, Period: bill.MonthNamed(period), Kind: bill.KindCharge}, VersionID: version, Amount: amount}
 	}
 	a, recreated, b := Account{Namespace: "a"}, Account{Namespace: "a", NamespaceUID: "uid"}, Account{Namespace: "b"}
 	built, err := Build([]Entry{

@@ -1,5 +1,6 @@
 // Display names. Values that this file does not know are shown as they are.
 
+import { KINDS } from './kinds.js';
 import { METERS } from './meters.js';
 import { periodName } from './periods.js';
 
@@ -22,11 +23,11 @@ export const sourceOf = (of) => (of.meter && of.class ? `${of.meter}/${of.class}
 /** Returns the meter of a source, without its class. @param {string} source */
 export const meterOf = (source) => source.split('/', 1)[0];
 
-/** The lines that follow from a contract. */
-export const CONTRACT_KINDS = new Map([['terms', 'Allowances and volume pricing'], ['discount', 'Discount'], ['shortfall', 'Shortfall to the minimum'], ['prepaid', 'Prepaid credit']]);
+/** Reports whether a kind of line follows from a contract. @param {string} kind */
+export const isContractual = (kind) => KINDS.get(kind)?.contractual ?? false;
 
 /** Returns text such as "Discount contract". @param {{kind: string, termId?: string}} line */
-export const termName = ({ kind, termId }) => [CONTRACT_KINDS.get(kind) ?? capitalized(kind), termId].filter(Boolean).join(' ');
+export const termName = ({ kind, termId }) => [KINDS.get(kind)?.name ?? capitalized(kind), termId].filter(Boolean).join(' ');
 
 /** Returns the value that a key has for an amount of an account as a whole. @param {string} account */
 export const accountLabel = (account) => `(account ${account})`;
@@ -37,7 +38,7 @@ export const accountOf = (value) => value.match(/^\(account ([a-z0-9.-]+)\)$/)?.
 /** Returns text such as "CPU" or "Block storage (ssd)". Only adjustments can lack a meter. @param {string} source */
 export function meterName(source) {
   const meter = meterOf(source);
-  const name = METERS.get(meter)?.name ?? CONTRACT_KINDS.get(meter.match(/^\((.*)\)$/)?.[1] ?? '') ?? (meter || 'Adjustments');
+  const name = METERS.get(meter)?.name ?? KINDS.get(meter.match(/^\((.*)\)$/)?.[1] ?? '')?.name ?? (meter || 'Adjustments');
   return meter === source ? name : `${name} (${source.slice(meter.length + 1)})`;
 }
 

@@ -9,8 +9,6 @@ import { count, meterName, sourceOf, termName } from '../names.js';
 import { table } from '../table.js';
 import { card, cardTitle, deferred, empty, facts, noCharges, notice } from '../widgets.js';
 
-const KINDS = new Map([['charge', 'Charges'], ['rerate', 'Price correction'], ['idle', 'Share of idle capacity']]);
-
 /** @param {string} currency @param {string | bigint} micros */
 const money = (currency, micros) => figure({ [currency]: String(micros) });
 
@@ -31,7 +29,7 @@ async function settlement(period) {
       rows: report.steps,
       plain: true,
       columns: [
-        { title: 'Step', cell: (s) => [KINDS.get(s.kind) ?? termName(s), s.meter && meterName(sourceOf(s))].filter(Boolean).join(', '), total: 'Total' },
+        { title: 'Step', cell: (s) => [termName(s), s.meter && meterName(sourceOf(s))].filter(Boolean).join(', '), total: 'Total' },
         { title: 'Rule', cell: rule },
         { title: 'Amount', kind: 'number', cell: (s) => money(s.currency, s.amountMicros), total: figure(report.total, undefined, { parts: report.steps.map((s) => ({ [s.currency]: s.amountMicros })) }) },
         { title: 'Subtotal', kind: 'number wide', cell: (s) => money(s.currency, s.subtotalMicros) },

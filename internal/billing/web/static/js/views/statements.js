@@ -5,7 +5,7 @@ import { h } from '../dom.js';
 import { amount, figure, measure, price } from '../figures.js';
 import { account, link, month, namespace, pageLink, param } from '../location.js';
 import { currencies, micros, minus, parse, rounded, sum, unitPrice } from '../money.js';
-import { CONTRACT_KINDS, sourceOf } from '../names.js';
+import { isContractual, sourceOf } from '../names.js';
 import { DAY, periodName, rangeOf } from '../periods.js';
 import { table } from '../table.js';
 import { card, cardTitle, deferred, download, empty, facts, notice } from '../widgets.js';
@@ -168,7 +168,7 @@ function paper(s) {
 /** @param {Statement} s */
 function lines(s) {
   const explain = (/** @type {StatementLine} */ line) => {
-    if (s.account && CONTRACT_KINDS.has(line.kind)) return link('settlement', { account: s.account, period: line.period });
+    if (s.account && isContractual(line.kind)) return link('settlement', { account: s.account, period: line.period });
     return link('explain', line.kind === 'charge' || line.kind === 'terms'
       ? { subscription: line.uid, period: line.period, meter: sourceOf(line) || undefined }
       : { subscription: line.uid, period: s.period, adjustments: 'true' });
