@@ -16,6 +16,9 @@ import (
 // recordedAt is the time of the last collection in a record, and of its reports.
 var recordedAt = time.Date(2027, 2, 1, 3, 10, 0, 0, time.UTC)
 
+// firstWithReports is the only record with reports that lacks contents.txtar and closing.txtar.
+const firstWithReports = "testdata/c9f3c12"
+
 // TestReleasedData upgrades the installations that releases recorded. With -record, it
 // first records that of the source tree.
 func TestReleasedData(t *testing.T) {
@@ -28,7 +31,9 @@ func TestReleasedData(t *testing.T) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			in := providertest.Install(t, binary(t, "provider"), http.HandlerFunc(serveOnePod))
 			t.Run("Billing", func(t *testing.T) { upgradeBilling(t, in, dir) })
-			t.Run("Catalog", func(t *testing.T) { upgradeCatalog(t, in, dir) })
+			if has(dir, "input/catalog.yaml") {
+				t.Run("Catalog", func(t *testing.T) { upgradeCatalog(t, in, dir) })
+			}
 		})
 	}
 }
@@ -36,6 +41,12 @@ func TestReleasedData(t *testing.T) {
 // upgradeBilling migrates a database with a closed month and bills one more hour.
 func upgradeBilling(t *testing.T, in *providertest.Installation, dir string) {
 	loadFixture(t, in, dir)
+	if dir != firstWithReports {
+		t.Run("Contents", func(t *testing.T) { checkContents(t, in, dir) })
+		t.Run("Closing", func(t *testing.T) {
+			newReporter(t, withRestoredDatabase(t, *in, dir), dir).check(t, "closing.txtar", fieldsOf, valuesOfWrite)
+		})
+	}
 	var platform v1alpha1.Subscription
 	must(t, in.Client.Get(t.Context(), client.ObjectKey{Namespace: "acme", Name: "acme-platform"}, &platform))
 	changedCharges := trackRows(t, in, "subscription_charges", "finalized")

@@ -7,6 +7,8 @@ import (
 	"go/types"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const (
@@ -177,5 +179,15 @@ func TestOutputDetection(t *testing.T) {
 				t.Errorf("want changed values: %t, got %q", tc.values, got)
 			}
 		})
+	}
+}
+
+// TestLinesFor checks that a difference from an earlier release is not excused in a later one.
+func TestLinesFor(t *testing.T) {
+	lines := []string{"old", "release: second", "new"}
+	for release, want := range map[string][]string{"first": lines, "second": {"new"}} {
+		if diff := cmp.Diff(want, linesFor(release, lines)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", release, diff)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
+	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/providertest"
 )
 
@@ -46,6 +48,24 @@ func loadFixture(t *testing.T, in *providertest.Installation, dir string) {
 	must(t, in.Client.Get(t.Context(), client.ObjectKey{Name: "kube-system"}, &system))
 	_, err := in.DB.Exec(t.Context(), "UPDATE cluster_ids SET identity = $1", string(system.UID))
 	must(t, err)
+}
+
+// withRestoredDatabase returns the installation with another, migrated copy of a record's
+// database, for commands whose writes other reports must not see.
+func withRestoredDatabase(t *testing.T, in providertest.Installation, dir string) *providertest.Installation {
+	t.Helper()
+	in.DB = nil
+	in.DSN = pgtest.Empty(t)
+	in.Env = slices.Concat(in.Env, []string{"POSTGRES_CONNECTION_STRING=" + in.DSN}) // The last value counts.
+	billingtest.LoadDump(t, in.DSN, string(readGzip(t, filepath.Join(dir, "database.sql.gz"))))
+	succeeds(t)(in.Run("migrate"))
+	return &in
+}
+
+// has reports whether a record has a file.
+func has(dir, name string) bool {
+	_, err := os.Stat(filepath.Join(dir, name))
+	return err == nil
 }
 
 func readFile(t *testing.T, path string) []byte {

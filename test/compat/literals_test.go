@@ -20,7 +20,7 @@ var (
 	lintCode     = regexp.MustCompile(`^L[0-9]{3}$`)
 
 	// falseMatches look like a variable or a reason but are neither.
-	falseMatches = []string{"ARCH", "CPU", "GPU", "HEAD", "JPY", "NAME", "PID", "RAM", "URL", "XXX", "CostJob", "Pod", "Subscription"}
+	falseMatches = []string{"ARCH", "CPU", "GPU", "HEAD", "JPY", "NAME", "NUMBER", "PID", "RAM", "URL", "USD", "XXX", "CostJob", "Pod", "Subscription"}
 )
 
 // addLiterals adds environment variables, condition and event reasons, metrics and

@@ -4,11 +4,15 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"strings"
 )
 
-var listIndex = regexp.MustCompile(`\[\d+\]`)
+var (
+	listIndex    = regexp.MustCompile(`\[\d+\]`)
+	stampOfWrite = regexp.MustCompile(`^value \S+\.(closedAt|createdAt|databaseRole) `)
+)
 
 // fieldsOf lists the names in the output of a report: its status, and its JSON fields
 // with their types or its CSV columns.
@@ -39,6 +43,13 @@ func valuesOf(output string) surface {
 			s.addf("value %s %#v", path, value)
 		}
 	})
+	return s
+}
+
+// valuesOfWrite is [valuesOf] without the time and the role of a write, which differ in each run.
+func valuesOfWrite(output string) surface {
+	s := valuesOf(output)
+	maps.DeleteFunc(s, func(entry string, _ bool) bool { return stampOfWrite.MatchString(entry) })
 	return s
 }
 

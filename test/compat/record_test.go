@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -30,36 +31,14 @@ func recordData(t *testing.T) {
 	dir := filepath.Join("testdata", *record)
 	in := providertest.Install(t, binary(t, "provider"), http.HandlerFunc(serveWorkloads))
 	recordBilling(t, in, dir)
-	recordCatalog(t, in, dir)
+	if has(dir, "input/catalog.yaml") {
+		recordCatalog(t, in, dir)
+	}
 }
 
-// recordBilling bills the last hours of January and the first of February, and closes January.
+// recordBilling runs the timeline, and saves the database, the objects and the reports.
 func recordBilling(t *testing.T, in *providertest.Installation, dir string) {
-	start := time.Date(2027, 1, 31, 18, 20, 0, 0, time.UTC)
-	succeeds(t)(in.Run("migrate"))
-	stop := in.StartController(start)
-	namespaces := create(t, in, dir+"/input/billing.yaml")
-	awaitReady(t, in, v1alpha1.GroupVersion.Group, "Offering", "Subscription", "CostJob")
-	collect(t, in, start.Add(110*time.Minute))
-	stop()
-
-	stop = in.StartController(start.Add(2 * time.Hour))
-	trial := &v1alpha1.Subscription{}
-	trial.Namespace, trial.Name = "acme", "acme-trial"
-	must(t, in.Client.Delete(t.Context(), trial))
-	apitest.Eventually(t, "the end of the trial", func(ctx context.Context) error {
-		return in.DB.QueryRow(ctx, "SELECT name FROM subscriptions WHERE deactivated_at IS NOT NULL").Scan(new(string))
-	})
-	collect(t, in, recordedAt.Add(-3*time.Hour))
-	collect(t, in, recordedAt)
-
-	r := newReporter(t, in, dir)
-	for _, line := range readLines(t, dir+"/input/month-end.txt") {
-		r.succeed(t, line)
-	}
-	collect(t, in, recordedAt) // Budgets count adjustments.
-	stop()
-
+	namespaces := runTimeline(t, in, dir)
 	dump := exec.Command("pg_dump", "--no-owner", in.DSN)
 	dump.Stderr = t.Output()
 	sql, err := dump.Output()
@@ -67,9 +46,82 @@ func recordBilling(t *testing.T, in *providertest.Installation, dir string) {
 	writeRecord(t, "database.sql.gz", gzipped(t, sql))
 	recordObjects(t, "objects.yaml.gz", slices.Concat(namespaces, listGroup(t, in, v1alpha1.GroupVersion.Group)))
 	addFleetServer(t, in)
+	r := newReporter(t, in, dir)
 	for _, name := range []string{"statements.txtar", "closed.txtar", "open.txtar", "fields.txtar"} {
 		r.record(t, name)
 	}
+	newReporter(t, withRestoredDatabase(t, *in, dir), dir).record(t, "closing.txtar")
+}
+
+// runTimeline bills from the last hours of December to the first of February, and closes
+// December and January. It returns the Namespaces that it created.
+func runTimeline(t *testing.T, in *providertest.Installation, dir string) []unstructured.Unstructured {
+	in.Env = append(in.Env, "PROMETHEUS_URL="+startPrometheus(t), "MAX_BACKFILL_HOURS=800")
+	succeeds(t)(in.Run("migrate"))
+	stop := in.StartController(date(2026, 12, 31, 20, 20))
+	namespaces := create(t, in, dir+"/input/billing.yaml", "$S3_URL", startBucket(t), "$SMTP_PORT", startMailServer(t))
+	awaitRow(t, in, "SELECT FROM subscriptions WHERE name = 'services' AND activated_at IS NOT NULL HAVING count(DISTINCT uid) = 4")
+	awaitReady(t, in, v1alpha1.GroupVersion.Group, "Offering", "Subscription", "CostJob")
+
+	run := func(now time.Time, costJobs ...string) {
+		for _, name := range costJobs {
+			succeeds(t)(in.Collect(name, now))
+		}
+	}
+	collectors := []string{"allocations-hourly", "meters-hourly", "charges-hourly"}
+	commands := func(now time.Time, file string) {
+		r := newReporter(t, in, dir)
+		r.now = now
+		for _, line := range readLines(t, dir+"/input/"+file) {
+			r.succeed(t, line)
+		}
+	}
+	// The custom meters lack the last hour at the close, so its charges are late.
+	closeMonth := func(end time.Time, file string) {
+		run(end.Add(-50*time.Minute), collectors...)
+		run(end.Add(-45*time.Minute), "month-close") // It delivers only what is closed after its first run.
+		run(end.Add(10*time.Minute), "allocations-hourly", "charges-hourly")
+		commands(end.Add(20*time.Minute), file)
+		run(end.Add(30*time.Minute), "month-close")
+	}
+
+	closeMonth(date(2027, 1, 1, 0, 0), "close-december.txt")
+	run(date(2027, 1, 2, 12, 10), collectors...)
+	stop()
+
+	stop = in.StartController(date(2027, 1, 2, 12, 20))
+	defer stop()
+	applyChanges(t, in, dir+"/input/changes.yaml")
+	closeMonth(date(2027, 2, 1, 0, 0), "close-january.txt")
+	run(recordedAt, collectors...)
+	commands(recordedAt, "february.txt")
+	run(recordedAt, collectors...) // Budgets count adjustments.
+
+	for i := range namespaces {
+		must(t, in.Client.Get(t.Context(), client.ObjectKeyFromObject(&namespaces[i]), &namespaces[i]))
+	}
+	return namespaces
+}
+
+// applyChanges applies the merge patches in a file and ends the trial. It returns when
+// the controller has recorded that.
+func applyChanges(t *testing.T, in *providertest.Installation, path string) {
+	t.Helper()
+	for _, o := range readObjects(t, path) {
+		must(t, in.Client.Patch(t.Context(), &o, client.Merge))
+	}
+	trial := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: "acme", Name: "acme-trial"}}
+	must(t, in.Client.Delete(t.Context(), trial))
+	awaitRow(t, in, "SELECT FROM subscriptions WHERE deactivated_at IS NOT NULL")
+	awaitRow(t, in, "SELECT FROM subscriptions WHERE namespace = 'startup' AND tenant = 'globex'")
+	awaitRow(t, in, "SELECT FROM billing_accounts WHERE generation = 2")
+}
+
+func awaitRow(t *testing.T, in *providertest.Installation, query string) {
+	t.Helper()
+	apitest.Eventually(t, query, func(ctx context.Context) error {
+		return in.DB.QueryRow(ctx, query).Scan()
+	})
 }
 
 // recordCatalog publishes the example components and those of the record's input.
@@ -93,12 +145,23 @@ func recordCatalog(t *testing.T, in *providertest.Installation, dir string) {
 	writeRecord(t, "registry.zip.gz", gzipped(t, content.Bytes()))
 }
 
-// create creates the objects in a file, and returns the Namespaces among them.
-func create(t *testing.T, in *providertest.Installation, path string) (namespaces []unstructured.Unstructured) {
+// readObjects returns the objects in a file, after replacing each old string with the new one.
+func readObjects(t *testing.T, path string, oldNew ...string) []unstructured.Unstructured {
 	t.Helper()
-	for document := range strings.SplitSeq(string(readFile(t, path)), "\n---\n") {
+	var objects []unstructured.Unstructured
+	text := strings.NewReplacer(oldNew...).Replace(string(readFile(t, path)))
+	for document := range strings.SplitSeq(text, "\n---\n") {
 		var o unstructured.Unstructured
 		must(t, yaml.Unmarshal([]byte(document), &o))
+		objects = append(objects, o)
+	}
+	return objects
+}
+
+// create creates the objects that [readObjects] returns, and returns the Namespaces among them.
+func create(t *testing.T, in *providertest.Installation, path string, oldNew ...string) (namespaces []unstructured.Unstructured) {
+	t.Helper()
+	for _, o := range readObjects(t, path, oldNew...) {
 		must(t, in.Client.Create(t.Context(), &o, client.FieldValidation("Strict"), client.FieldOwner("kubectl-create")))
 		if o.GetKind() == "Namespace" {
 			namespaces = append(namespaces, o)
@@ -124,28 +187,4 @@ func recordObjects(t *testing.T, name string, objects []unstructured.Unstructure
 	text, err := yaml.Marshal(&unstructured.UnstructuredList{Object: map[string]any{"apiVersion": "v1", "kind": "List"}, Items: objects})
 	must(t, err)
 	writeRecord(t, name, gzipped(t, text))
-}
-
-// serveWorkloads is a stub of OpenCost with one pod per namespace. CPU usage changes by the
-// hour, and lies on both sides of the request. No Subscription selects kube-system.
-func serveWorkloads(w http.ResponseWriter, r *http.Request) {
-	from, to, _ := strings.Cut(r.URL.Query().Get("window"), ",")
-	hour, err := time.Parse(time.RFC3339, from)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	window := fmt.Sprintf(`"window":{"start":%[1]q,"end":%[2]q},"start":%[1]q,"end":%[2]q,"minutes":60`, from, to)
-	var items []string
-	for i, namespace := range []string{"payments", "shop", "training", "kube-system"} {
-		items = append(items, fmt.Sprintf(`"%[1]s/app-0/app":{"name":"%[1]s/app-0/app",%[2]s,
-			"properties":{"namespace":%[1]q,"pod":"app-0","container":"app","controller":"app","controllerKind":"statefulset"},
-			"cpuCoreUsageAverage":%[3]d.37,"cpuCoreRequestAverage":2,"ramByteUsageAverage":%[4]d,"ramByteRequestAverage":4294967296,
-			"gpuCount":2,"gpuUsageAverage":0.35,"pvByteHours":53687091200,"networkTransferBytes":%[4]d,"networkReceiveBytes":123456789}`,
-			namespace, window, (hour.Hour()+i)%4, (i+1)*700_000_001))
-	}
-	if r.URL.Query().Get("includeIdle") == "true" {
-		items = append(items, `"__idle__":{"name":"__idle__",`+window+`,"cpuCost":0.41237,"gpuCost":2.34,"ramCost":0.19011}`)
-	}
-	fmt.Fprintf(w, `{"code":200,"data":[{%s}]}`, strings.Join(items, ","))
 }

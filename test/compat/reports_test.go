@@ -3,6 +3,7 @@ package compat
 import (
 	"bufio"
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
@@ -26,18 +28,19 @@ import (
 type reporter struct {
 	dir string // The record. Commands run in its input directory.
 	env []string
-	api string // The base URL of the billing API, once it is served.
+	now time.Time // The clock of commands that do not start with "at TIME".
+	api string    // The base URL of the billing API, once it is served.
 }
 
 func newReporter(t *testing.T, in *providertest.Installation, dir string) *reporter {
 	t.Helper()
-	return &reporter{dir: dir, env: slices.Concat(in.Env, []string{"KUBECONFIG=" + in.Kubeconfig(), "HOME=" + t.TempDir()})}
+	return &reporter{dir: dir, now: recordedAt, env: slices.Concat(in.Env, []string{"KUBECONFIG=" + in.Kubeconfig(), "HOME=" + t.TempDir()})}
 }
 
 // check reports what the current output lacks, in each view, of the released output.
 func (r *reporter) check(t *testing.T, name string, views ...func(output string) surface) {
 	t.Helper()
-	for _, f := range r.archive(t, name).Files {
+	for _, f := range readArchive(t, filepath.Join(r.dir, name)).Files {
 		got, stderr := r.run(t, f.Name)
 		var differences []string
 		for _, view := range views {
@@ -56,7 +59,7 @@ func (r *reporter) check(t *testing.T, name string, views ...func(output string)
 func (r *reporter) changedBytes(t *testing.T, name string) []string {
 	t.Helper()
 	var diffs []string
-	for _, f := range r.archive(t, name).Files {
+	for _, f := range readArchive(t, filepath.Join(r.dir, name)).Files {
 		if got, stderr := r.run(t, f.Name); got != string(f.Data) {
 			diffs = append(diffs, fmt.Sprintf("%s: -released, +current:\n%s%s", f.Name, cmp.Diff(string(f.Data), got), stderr))
 		}
@@ -67,7 +70,7 @@ func (r *reporter) changedBytes(t *testing.T, name string) []string {
 // record replaces the output of each report in an archive.
 func (r *reporter) record(t *testing.T, name string) {
 	t.Helper()
-	archive := r.archive(t, name)
+	archive := readArchive(t, filepath.Join(r.dir, name))
 	for i, f := range archive.Files {
 		out, stderr := r.run(t, f.Name)
 		// Keeping the status stops a mistyped command from being recorded as a failure.
@@ -80,16 +83,8 @@ func (r *reporter) record(t *testing.T, name string) {
 	writeRecord(t, name, txtar.Format(archive))
 }
 
-func (r *reporter) archive(t *testing.T, name string) *txtar.Archive {
-	t.Helper()
-	archive := txtar.Parse(readFile(t, filepath.Join(r.dir, name)))
-	if len(archive.Files) == 0 {
-		t.Fatalf("%s has no reports", name)
-	}
-	return archive
-}
-
-// run returns the status line and the output of a report. It leaves out binary output.
+// run returns the status line and the output of a report. It replaces a PDF with its
+// digest, and leaves out other binary output. After "2>&1", standard error follows the output.
 func (r *reporter) run(t *testing.T, line string) (out, stderr string) {
 	t.Helper()
 	var status string
@@ -101,12 +96,20 @@ func (r *reporter) run(t *testing.T, line string) (out, stderr string) {
 		must(t, errors.Join(err, response.Body.Close()))
 		status = fmt.Sprint("HTTP ", response.StatusCode)
 	} else {
-		cmd := r.command(t, line)
-		cmd.Stdout, cmd.Stderr = &body, &log
+		command, withStderr := strings.CutSuffix(line, " 2>&1")
+		cmd := r.command(t, command)
+		cmd.Stdout = &body
+		cmd.Stderr = &log
 		if err := cmd.Run(); cmd.ProcessState == nil {
 			t.Fatal(err)
 		}
 		status = fmt.Sprint("exit ", cmd.ProcessState.ExitCode())
+		if withStderr {
+			body.Write(log.Bytes())
+		}
+	}
+	if bytes.HasPrefix(body.Bytes(), []byte("%PDF-")) {
+		return fmt.Sprintf("%s\nPDF with SHA-256 %x\n", status, sha256.Sum256(body.Bytes())), log.String()
 	}
 	if !utf8.Valid(body.Bytes()) {
 		body.Reset()
@@ -125,8 +128,15 @@ func (r *reporter) succeed(t *testing.T, line string) {
 func (r *reporter) command(t *testing.T, line string) *exec.Cmd {
 	t.Helper()
 	words := strings.Fields(line)
+	now := r.now
+	if words[0] == "at" {
+		var err error
+		now, err = time.Parse(time.RFC3339, words[1])
+		must(t, err)
+		words = words[2:]
+	}
 	if words[0] == "kubectl-finops" {
-		words = append(words, "--database", providertest.ClockOffset(recordedAt))
+		words = append(words, "--database", providertest.ClockOffset(now))
 	}
 	cmd := exec.CommandContext(t.Context(), binary(t, words[0]), words[1:]...)
 	cmd.Dir, cmd.Env = filepath.Join(r.dir, "input"), r.env

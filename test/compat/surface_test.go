@@ -115,12 +115,18 @@ func readLines(t *testing.T, path string) []string {
 // report fails the test for each difference that is not listed as compatible.
 func report(t *testing.T, path string, differences []string) {
 	t.Helper()
-	compatible := readLines(t, "testdata/compatible.txt")
+	compatible := linesFor(filepath.Base(filepath.Dir(path)), readLines(t, "testdata/compatible.txt"))
 	for _, d := range differences {
 		if !slices.ContainsFunc(compatible, func(line string) bool { return excuses(line, d) }) {
 			t.Errorf("incompatible with %s (see test/compat/README.md):\n%s", path, d)
 		}
 	}
+}
+
+// linesFor returns the lines of compatible.txt that apply to the record of a release:
+// those after its "release:" line, or all if it has none.
+func linesFor(release string, lines []string) []string {
+	return lines[slices.Index(lines, "release: "+release)+1:]
 }
 
 // excuses reports whether a line of compatible.txt is the difference, or a regular
