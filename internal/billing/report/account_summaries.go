@@ -1,10 +1,7 @@
 package report
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -39,6 +36,9 @@ type CreditBalance struct {
 // The Snapshot must have no scope. Without accounts it runs one statement.
 func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Month) (map[string]*AccountSummary, error) {
 	accounts, err := s.Accounts(ctx)
+	if err != nil {
+		return nil, err
+	}
 	all := map[string]*AccountSummary{}
 	for _, a := range accounts {
 		if a.DeletedAt.IsZero() {
@@ -46,7 +46,7 @@ func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Month) 
 		}
 	}
 	if len(all) == 0 {
-		return all, err
+		return all, nil
 	}
 	ignore := func(bill.Entry) error { return nil }
 	r, err := sumAccounts(ctx, s, month, all, func(a *AccountSummary) *bill.Sums { return &a.MonthToDate }, ignore, true)
@@ -68,13 +68,18 @@ func AccountSummaries(ctx context.Context, s *store.Snapshot, month bill.Month) 
 		AccountUID, Currency string
 		Amount               bill.Micros
 	}
-	return all, postgres.Each(ctx, s.Tx, s.Query("the statements", sqlFile("account_statements"), pgx.NamedArgs{"period": last.Start()}), func(t *total) error {
-		return cmp.Or(all[t.AccountUID], &AccountSummary{}).LastMonth.Add(t.Currency, t.Amount)
+	err = postgres.Each(ctx, s.Tx, s.Query("the statements", sqlFile("account_statements"), pgx.NamedArgs{"period": last.Start()}), func(t *total) error {
+		a := all[t.AccountUID]
+		if a == nil {
+			return nil
+		}
+		return a.LastMonth.Add(t.Currency, t.Amount)
 	})
+	return all, err
 }
 
-// sumAccounts adds a month's entries to the selected sums of each account, and passes the rest to
-// others, which may read only their namespace and account.
+// sumAccounts adds a month's entries to the field of each account that sums selects. It passes the
+// entries of no account in all to others, which may read only their namespace and account.
 func sumAccounts(
 	ctx context.Context, s *store.Snapshot, month bill.Month, all map[string]*AccountSummary, sums func(*AccountSummary) *bill.Sums, others func(bill.Entry) error, forecast bool,
 ) (*entryReader, error) {
@@ -83,42 +88,61 @@ func sumAccounts(
 		return nil, err
 	}
 	r.useCohorts(bill.ByNamespace)
-	expected := map[string]bill.Sums{}
-	expect := func(e bill.Entry) error {
-		own := expected[e.Version.AccountUID]
-		err := own.Add(e.Currency, e.Amount)
-		expected[e.Version.AccountUID] = own
-		return err
-	}
+	expected := accountSums{}
 	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
-		if a := all[e.Version.AccountUID]; a != nil {
-			return errors.Join(sums(a).Add(e.Currency, e.Amount), expecting(expect)(e, provisional))
+		a := all[e.Version.AccountUID]
+		if a == nil {
+			return others(e)
 		}
-		return others(e)
+		if err := sums(a).Add(e.Currency, e.Amount); err != nil {
+			return err
+		}
+		return expecting(expected.add)(e, provisional)
 	})
-	if err != nil || !forecast {
-		return r, err
-	}
-	chargeables, err := r.chargeables(ctx)
 	if err != nil {
 		return nil, err
 	}
-	// One Subscription whose fee is invalid must not keep all accounts from being summed.
-	failed := slices.DeleteFunc(chargeables, func(c chargeable) bool { return c.project(month, false, r.projecting(ctx, expect)) == nil })
-	failed = append([]chargeable(nil), failed...) // Frees the others.
-	err = r.forecastContracts(ctx, expect)
+	if !forecast {
+		return r, nil
+	}
+	if err := r.forecastAccounts(ctx, month, all, expected); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// forecastAccounts adds the projected entries to expected, and sets each account's Forecast to its
+// sum. The Forecast is nil if one of the account's Subscriptions cannot be projected.
+func (r *entryReader) forecastAccounts(ctx context.Context, month bill.Month, all map[string]*AccountSummary, expected accountSums) error {
+	chargeables, err := r.chargeables(ctx)
+	if err != nil {
+		return err
+	}
+	var failed []string // One Subscription whose fee is invalid must not keep all accounts from being summed.
+	for _, c := range chargeables {
+		if err := c.project(month, false, r.projecting(ctx, expected.add)); err != nil {
+			failed = append(failed, c.Version.UID)
+		}
+	}
+	if err := r.forecastContracts(ctx, expected.add); err != nil {
+		return err
+	}
 	for uid, a := range all {
 		a.Forecast = bill.Sums{}
-		err = errors.Join(err, a.Forecast.AddAll(expected[uid]))
+		if err := a.Forecast.AddAll(expected[uid]); err != nil {
+			return err
+		}
 	}
-	for _, c := range failed {
-		account, lookupErr := r.loader.Addressee(ctx, c.Version.UID, month, month)
-		err = errors.Join(err, lookupErr)
+	for _, uid := range failed {
+		account, err := r.loader.Addressee(ctx, uid, month, month)
+		if err != nil {
+			return err
+		}
 		if account != nil && all[account.UID] != nil {
 			all[account.UID].Forecast = nil
 		}
 	}
-	return r, err
+	return nil
 }
 
 func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map[string]*AccountSummary) error {

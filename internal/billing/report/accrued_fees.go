@@ -37,7 +37,8 @@ type feeSum struct {
 // feeSums are the sums of one fee, ordered by their last hour.
 type feeSums []feeSum
 
-// currency returns that of the charge that is due at a time or, if there is none yet, of the latest.
+// currency returns the currency of the fee that is due at a time. If that fee is not charged yet,
+// it returns the currency of the latest charge.
 func (all feeSums) currency(due time.Time) string {
 	if i := slices.IndexFunc(all, func(s feeSum) bool { return s.Has(due.Add(-time.Second)) }); i >= 0 {
 		return all[i].Currency
@@ -63,10 +64,17 @@ func (r *entryReader) readFees(ctx context.Context) (map[string]*subscriptionFee
 	if err != nil {
 		return nil, err
 	}
-	if r.fees, err = r.readFeeTerms(ctx, sums); err != nil || len(r.fees) == 0 {
-		return r.fees, err
+	r.fees, err = r.readFeeTerms(ctx, sums)
+	if err != nil {
+		return nil, err
 	}
-	return r.fees, r.readFeeProgress(ctx, sums)
+	if len(r.fees) == 0 {
+		return r.fees, nil
+	}
+	if err := r.readFeeProgress(ctx, sums); err != nil {
+		return nil, err
+	}
+	return r.fees, nil
 }
 
 // readFeeSums returns the sums from a month on, by uid.
@@ -83,10 +91,13 @@ func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[str
 		sums[s.UID] = append(sums[s.UID], s)
 		return nil
 	})
+	if err != nil {
+		return nil, err
+	}
 	for _, own := range sums {
 		slices.SortFunc(own, func(a, b feeSum) int { return a.LastHour().Compare(b.LastHour()) })
 	}
-	return sums, err
+	return sums, nil
 }
 
 // An offeringRef names an Offering. An empty UID stands for the newest of that name.
@@ -105,7 +116,7 @@ func offeringFees(ctx context.Context, s *store.Snapshot) (map[offeringRef]*offe
 		Fee                            *v1alpha1.SubscriptionFee
 	}
 	fees := map[offeringRef]*offeringFee{}
-	return fees, postgres.Each(ctx, s.Tx, s.Query("the fees of the Offerings", sqlFile("offering_fees"), nil), func(o *row) error {
+	err := postgres.Each(ctx, s.Tx, s.Query("the fees of the Offerings", sqlFile("offering_fees"), nil), func(o *row) error {
 		var fee *offeringFee
 		if o.Fee != nil {
 			// The charge run cannot charge an invalid fee either, and reports it.
@@ -117,6 +128,7 @@ func offeringFees(ctx context.Context, s *store.Snapshot) (map[offeringRef]*offe
 		fees[offeringRef{o.Namespace, o.Name, ""}] = fee
 		return nil
 	})
+	return fees, err
 }
 
 // readFeeTerms returns the fees without their progress. It omits released Subscriptions without sums.
@@ -135,7 +147,7 @@ func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums)
 	}
 	fees := map[string]*subscriptionFee{}
 	q := r.snapshot.Query("the fees of the Subscriptions", sqlFile("accrual_terms"), pgx.NamedArgs{"uids": r.uids})
-	return fees, postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
+	err = postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
 		newest := s.IDs[len(s.IDs)-1]
 		if r.versions[newest] == nil {
 			return missingVersion(newest)
@@ -155,6 +167,7 @@ func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums)
 		fees[uid] = &subscriptionFee{Fee: fee, newest: newest}
 		return nil
 	})
+	return fees, err
 }
 
 // A feeHour is an hour of a Subscription.
@@ -163,13 +176,13 @@ type feeHour struct {
 	Hour time.Time
 }
 
-// readFeeProgress sets how far each fee is charged, and final.
+// readFeeProgress sets the ChargedEnd and FinalEnd of each fee.
 func (r *entryReader) readFeeProgress(ctx context.Context, sums map[string]feeSums) error {
 	q := r.snapshot.Query("the watermarks", sqlFile("fee_watermarks"), pgx.NamedArgs{"uids": r.uids})
 	err := postgres.Each(ctx, r.snapshot.Tx, q, func(w *feeHour) error {
 		if fee := r.fees[w.UID]; fee != nil {
 			fee.FinalEnd = w.Hour.Add(hour.Length)
-			fee.ChargedEnd = w.Hour.Add(hour.Length)
+			fee.ChargedEnd = fee.FinalEnd
 		}
 		return nil
 	})
@@ -186,7 +199,7 @@ func (r *entryReader) readFeeProgress(ctx context.Context, sums map[string]feeSu
 		case start.Before(fee.FinalEnd):
 		case latest.Final: // After the watermark, this is a closing fee.
 			fee.FinalEnd = start.Add(hour.Length)
-			fee.ChargedEnd = start.Add(hour.Length)
+			fee.ChargedEnd = fee.FinalEnd
 		default: // Unless it has ticks, this is the hour in progress.
 			fee.ChargedEnd = start
 			if latest.HasTicks {

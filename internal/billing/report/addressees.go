@@ -53,7 +53,7 @@ func (r *entryReader) ownTree(ctx context.Context, tree []bill.Subscription, lis
 
 // namesAccounts reports whether the query depends on accounts even if they have no terms.
 func (r *entryReader) namesAccounts() bool {
-	budgets := r.query.Forecast && r.withAccounts // See customers.
+	budgets := r.query.Forecast && r.withAccounts // A forecast includes the accounts' budgets.
 	return budgets || r.query.Account != "" || r.accountUID != "" || slices.Contains(r.query.By, bill.ByAccount)
 }
 

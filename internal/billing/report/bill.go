@@ -49,16 +49,22 @@ func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 	if month := s.Months.of(e); month != nil {
 		month.Coverage = Charged
 	}
-	var err error
 	if e.Estimated {
 		s.IdlePending = s.IdlePending || e.Kind == bill.KindIdle
 		s.ContractsPending = s.ContractsPending || e.Kind.Contractual()
-		err = s.Estimated.Add(e.Currency, e.Amount)
+		if err := s.Estimated.Add(e.Currency, e.Amount); err != nil {
+			return err
+		}
 	}
 	if !e.Concerns.IsZero() && e.Concerns < bill.MonthOf(e.Time) {
-		err = errors.Join(err, s.Corrections.Add(e.Currency, e.Amount))
+		if err := s.Corrections.Add(e.Currency, e.Amount); err != nil {
+			return err
+		}
 	}
-	return errors.Join(err, s.Total.Add(e.Currency, e.Amount), s.Provisional.Add(e.Currency, provisional))
+	if err := s.Total.Add(e.Currency, e.Amount); err != nil {
+		return err
+	}
+	return s.Provisional.Add(e.Currency, provisional)
 }
 
 // A Bill lists the Subscriptions that have entries (charges or adjustments), with their
@@ -89,7 +95,8 @@ type accountItemKey struct {
 
 type accountItems map[accountItemKey]*AccountItem
 
-// divert adds the entries of accounts to their items, and passes the others to add.
+// divert returns a visitor that adds the entries of accounts to their items, and passes the others
+// to add. With forecast, it adds to Forecast instead of Total.
 func (items accountItems) divert(add func(bill.Entry) error, forecast bool) func(bill.Entry) error {
 	return func(e bill.Entry) error {
 		if e.AccountUID == "" {
@@ -128,9 +135,11 @@ type ownSums map[string]bill.Sums
 
 func (o ownSums) add(e bill.Entry) error {
 	sums := o[e.Version.UID]
-	err := sums.Add(e.Currency, e.Amount)
+	if err := sums.Add(e.Currency, e.Amount); err != nil {
+		return err
+	}
 	o[e.Version.UID] = sums
-	return err
+	return nil
 }
 
 func (o ownSums) clone() ownSums {
@@ -158,9 +167,10 @@ func ReadBill(ctx context.Context, s *store.Snapshot, q Query) (Bill, error) {
 		return Bill{}, err
 	}
 	tree, err := s.Subtree(ctx, q.Subscription)
-	if err == nil {
-		tree, err = r.ownTree(ctx, tree, actual, expected)
+	if err != nil {
+		return Bill{}, err
 	}
+	tree, err = r.ownTree(ctx, tree, actual, expected)
 	if err != nil {
 		return Bill{}, err
 	}
@@ -192,10 +202,11 @@ func ReadGroupedBill(ctx context.Context, s *store.Snapshot, q Query) (GroupedBi
 	r.useCohorts(q.By...)
 	groups := bill.NewGrouping(q.By)
 	summary, _, err := r.summarizeWithCustomers(ctx, groups.Add, groups.AddForecast)
-	if err == nil {
-		summary.From = q.Period.From // Dropped months were not read.
-		summary.Closed, err = s.Closed(ctx, q.Period)
+	if err != nil {
+		return GroupedBill{Summary: summary}, err // A Comparison reports the dropped months first.
 	}
+	summary.From = q.Period.From // Dropped months were not read.
+	summary.Closed, err = s.Closed(ctx, q.Period)
 	return GroupedBill{Summary: summary, Items: groups}, err
 }
 
@@ -230,14 +241,26 @@ func (r *entryReader) summarize(ctx context.Context, add, addForecast func(bill.
 	if q.Forecast {
 		summary.Forecast = &bill.Sums{}
 		expect = func(e bill.Entry) error {
-			return errors.Join(summary.Forecast.Add(e.Currency, e.Amount), addForecast(e))
+			if err := summary.Forecast.Add(e.Currency, e.Amount); err != nil {
+				return err
+			}
+			return addForecast(e)
 		}
 	}
 	err := r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
-		return errors.Join(summary.Add(e, provisional), add(e), expecting(expect)(e, provisional))
+		if err := summary.Add(e, provisional); err != nil {
+			return err
+		}
+		if err := add(e); err != nil {
+			return err
+		}
+		return expecting(expect)(e, provisional)
 	})
-	if err != nil || !q.Forecast {
+	if err != nil {
 		return summary, nil, err
+	}
+	if !q.Forecast {
+		return summary, nil, nil
 	}
 	chargeables, err := r.chargeables(ctx)
 	if err != nil {

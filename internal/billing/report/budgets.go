@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -34,7 +33,10 @@ func CheckBudgets(ctx context.Context, s *store.Snapshot, month bill.Month, budg
 	actual := ownSums{}
 	expected := ownSums{}
 	err = r.readAll(ctx, func(e bill.Entry, provisional bill.Micros) error {
-		return errors.Join(actual.add(e), expecting(expected.add)(e, provisional))
+		if err := actual.add(e); err != nil {
+			return err
+		}
+		return expecting(expected.add)(e, provisional)
 	})
 	if err != nil {
 		return nil, err
@@ -45,8 +47,10 @@ func CheckBudgets(ctx context.Context, s *store.Snapshot, month bill.Month, budg
 	}
 	incomplete := map[string]bool{}
 	for _, c := range chargeables {
-		err := errors.Join(c.project(month, false, r.projecting(ctx, expected.add)), c.accrue(month, actual.add))
-		incomplete[c.Version.UID] = err != nil // One Subscription must not keep all budgets from being checked.
+		// One Subscription must not keep all budgets from being checked.
+		projectErr := c.project(month, false, r.projecting(ctx, expected.add))
+		accrueErr := c.accrue(month, actual.add)
+		incomplete[c.Version.UID] = projectErr != nil || accrueErr != nil
 	}
 	if err := r.forecastContracts(ctx, expected.add); err != nil {
 		return nil, err

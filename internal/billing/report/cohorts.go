@@ -7,15 +7,20 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-// cohorts let a reader add up the sums of the Subscription versions that its keys do not tell apart,
-// before they become entries. A month by day has 93 entries per Subscription otherwise.
+// cohorts groups the Subscription versions that have the same values for a query's keys. The stored
+// sums of a cohort are added up before they become entries. Otherwise a month by day has 93 entries
+// per Subscription.
 type cohorts struct {
-	keys  []bill.Key
-	one   bool            // No key tells versions apart, and no account is needed.
-	moved map[string]bool // The uids that are left out, because their own entries decide under which version a fee accrues.
+	keys []bill.Key
+	one  bool // No key tells versions apart, and no account is needed.
+
+	// moved holds the uids whose versions are in several cohorts. In an accrued view they are not
+	// grouped, because their own entries decide under which version a fee accrues.
+	moved map[string]bool
 }
 
-// useCohorts declares that visitors read no more of an entry's Version than its account and its values of the keys.
+// useCohorts enables cohorts. Visitors may then read only the account and the values of keys from
+// an entry's Version.
 func (r *entryReader) useCohorts(keys ...bill.Key) {
 	if slices.Contains(keys, bill.BySubscription) {
 		return

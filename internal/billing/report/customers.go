@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -12,7 +11,7 @@ import (
 // A Customer describes a BillingAccount on a bill by account or with a forecast.
 type Customer struct {
 	Account string `json:"account"`
-	Name    string `json:"name,omitempty"` // That of billTo.
+	Name    string `json:"name,omitempty"` // The company name in the account's billTo.
 
 	// Budget is set with a forecast. Like the account's status, it counts amounts as billed.
 	Budget *bill.BudgetStatus `json:"budget,omitempty"`
@@ -21,16 +20,25 @@ type Customer struct {
 // accountSums holds the amounts of each BillingAccount, by uid.
 type accountSums map[string]bill.Sums
 
-// before adds each entry, and then passes it to next.
+func (a accountSums) add(e bill.Entry) error {
+	sums := a[e.Version.AccountUID]
+	if err := sums.Add(e.Currency, e.Amount); err != nil {
+		return err
+	}
+	a[e.Version.AccountUID] = sums
+	return nil
+}
+
+// before returns a visitor that adds an entry to its account, if any, and then passes it to next.
 func (a accountSums) before(next func(bill.Entry) error) func(bill.Entry) error {
 	return func(e bill.Entry) error {
 		if e.Version == nil || e.Version.AccountUID == "" {
 			return next(e)
 		}
-		sums := a[e.Version.AccountUID]
-		err := sums.Add(e.Currency, e.Amount)
-		a[e.Version.AccountUID] = sums
-		return errors.Join(err, next(e))
+		if err := a.add(e); err != nil {
+			return err
+		}
+		return next(e)
 	}
 }
 
@@ -39,18 +47,20 @@ func (r *entryReader) summarizeWithCustomers(ctx context.Context, add, addForeca
 	actual := accountSums{}
 	expected := accountSums{}
 	summary, chargeables, err := r.summarize(ctx, actual.before(add), expected.before(addForecast))
-	if err == nil {
-		summary.Customers, err = r.customers(actual, expected)
+	if err != nil {
+		return summary, nil, err
 	}
+	summary.Customers, err = r.customers(actual, expected)
 	return summary, chargeables, err
 }
 
 // customers returns the accounts with a budget, and those with amounts and a name. A bill of
 // namespaces has none, because access to a namespace does not include its account.
-func (r *entryReader) customers(actual, expected accountSums) (all []Customer, err error) {
+func (r *entryReader) customers(actual, expected accountSums) ([]Customer, error) {
 	if !r.withAccounts || !r.query.Forecast && !slices.Contains(r.query.By, bill.ByAccount) {
 		return nil, nil
 	}
+	var all []Customer
 	selected := cmp.Or(r.accountUID, r.snapshot.Scope.AccountUID)
 	for _, a := range r.loader.Accounts() {
 		if selected != "" && a.UID != selected {
@@ -61,17 +71,19 @@ func (r *entryReader) customers(actual, expected accountSums) (all []Customer, e
 			c.Name = a.BillTo.Name
 		}
 		if a.Budget != nil && r.query.Forecast && a.DeletedAt.IsZero() {
-			amount, overflow := a.Budget.Micros()
+			amount, err := a.Budget.Micros()
+			if err != nil {
+				return nil, err
+			}
 			budget := bill.Budget{Amount: bill.Micros(amount), Currency: a.Budget.Currency}
 			c.Budget = new(budget.Check(actual[a.UID], expected[a.UID]))
-			err = errors.Join(err, overflow)
 		}
 		if _, listed := actual[a.UID]; c.Budget != nil || listed && c.Name != "" {
 			all = append(all, c)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Customer) int { return cmp.Compare(a.Account, b.Account) })
-	return mergeNamesakes(all), err
+	return mergeNamesakes(all), nil
 }
 
 // mergeNamesakes returns one Customer per account name, because the bill adds up a deleted account

@@ -27,11 +27,14 @@ type datedMember struct {
 // schedule holds the starts and ends that dates cause, by Subscription uid.
 type schedule map[string]timeline.Outcome
 
-// schedule replays the dates of all families, because relatives can be out of scope.
+// readSchedule replays the dates of all families, because relatives can be out of scope.
 func readSchedule(ctx context.Context, s *store.Snapshot) (schedule, error) {
 	rows, err := postgres.All[datedMember](ctx, s.Tx, s.Query("the start and end dates", sqlFile("dated_families"), nil))
-	if err != nil || len(rows) == 0 {
-		return schedule{}, err
+	if err != nil {
+		return nil, err
+	}
+	if len(rows) == 0 {
+		return schedule{}, nil
 	}
 	rules, _, err := s.Rules(ctx)
 	if err != nil {

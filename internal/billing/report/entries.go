@@ -21,7 +21,7 @@ import (
 // estimates of what closing an open month would add, unless FinalOnly is set.
 type Query struct {
 	Period       bill.Period
-	Subscription string // The root of a subtree, as for Resolve. Empty selects all.
+	Subscription string // The root of a subtree, as for [store.Snapshot.Resolve]. Empty selects all.
 
 	// Account is the name of a BillingAccount, as for [store.Snapshot.Account]. What follows from an
 	// account's contract is on its bill and the cluster's, but not on those of namespaces.
@@ -68,8 +68,9 @@ func (q Query) CheckForecast(now time.Time) error {
 
 // Entries calls visit with sums of the selected entries, in no order. provisional is
 // the part of the amount that may still change. visit must not use the Snapshot.
-// Entries returns the errors of Resolve, and that of RequireRetained unless the stored sums
-// stand for the dropped charges. By month, it leaves out such months instead; see [ReadMonths].
+// Entries returns the errors of [store.Snapshot.Resolve], and that of
+// [store.Snapshot.RequireRetained] unless stored sums replace the dropped charges. A query by
+// month leaves out such months instead; see [ReadMonths].
 func Entries(ctx context.Context, s *store.Snapshot, q Query, visit func(e bill.Entry, provisional bill.Micros) error) error {
 	r, err := selectEntries(ctx, s, q)
 	if err != nil {
@@ -137,8 +138,10 @@ func newEntryReader(ctx context.Context, s *store.Snapshot, q Query, uids []stri
 	if err != nil {
 		return nil, err
 	}
-	r := &entryReader{snapshot: s, query: q, uids: uids, versions: versions, withAccounts: uids == nil, inAccount: map[accountVersion]*bill.Version{}}
-	r.period = q.Period
+	r := &entryReader{
+		snapshot: s, query: q, uids: uids, versions: versions,
+		period: q.Period, withAccounts: uids == nil, inAccount: map[accountVersion]*bill.Version{},
+	}
 	if q.Accrued {
 		r.query.Period.From = q.Period.Month().Start()
 	}
@@ -197,7 +200,8 @@ func (r *entryReader) readRows(ctx context.Context, p bill.Period, visit entryVi
 	return r.sumCharges(ctx, p, visit)
 }
 
-// sumCharges sums the charges with a currency, then splits the rare ones without.
+// sumCharges visits the sums of the charge rows that have a currency. The rare rows without one
+// need a second query, which splits them by currency.
 func (r *entryReader) sumCharges(ctx context.Context, p bill.Period, visit entryVisitor) error {
 	withoutCurrency := map[string]bool{}
 	err := r.read(ctx, sqlFile("charge_sums"), p, r.uids, func(e bill.Entry, provisional bill.Micros) error {
@@ -209,8 +213,11 @@ func (r *entryReader) sumCharges(ctx context.Context, p bill.Period, visit entry
 		}
 		return nil
 	})
-	if err != nil || len(withoutCurrency) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(withoutCurrency) == 0 {
+		return nil
 	}
 	return r.read(ctx, sqlFile("part_sums"), p, slices.Collect(maps.Keys(withoutCurrency)), visit)
 }

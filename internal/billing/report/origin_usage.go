@@ -60,16 +60,20 @@ func (o *originReader) readSpans(ctx context.Context, day bill.Period) ([]*charg
 	r := o.entries
 	charges, err := postgres.All[usageCharge](ctx, r.snapshot.Tx, r.snapshot.Query("the usage charges of "+day.String(), sqlFile("usage_charges"),
 		pgx.NamedArgs{"from": day.From, "to": day.To, "uids": r.uids, "final_only": r.query.FinalOnly}))
-	if err != nil || len(charges) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(charges) == 0 {
+		return nil, nil
 	}
 	if err := o.readTerms(ctx, charges); err != nil {
 		return nil, err
 	}
+	type spanKey struct{ versionID, offeringVersionID int64 }
 	var spans []*chargedSpan
-	byVersions := map[[2]int64]*chargedSpan{}
+	byVersions := map[spanKey]*chargedSpan{}
 	for _, c := range charges {
-		key := [2]int64{c.VersionID, c.OfferingVersionID}
+		key := spanKey{c.VersionID, c.OfferingVersionID}
 		version := r.versions[c.VersionID]
 		terms := o.terms[c.OfferingVersionID]
 		if version == nil {
@@ -94,7 +98,7 @@ func (o *originReader) readSpans(ctx context.Context, day bill.Period) ([]*charg
 	return spans, nil
 }
 
-// readTerms reads what the charges were computed from, unless it is known.
+// readTerms caches the active periods, the custom meters and the terms of the charges' Offerings.
 func (o *originReader) readTerms(ctx context.Context, charges []usageCharge) error {
 	snap := o.entries.snapshot
 	if o.active == nil {
@@ -127,10 +131,13 @@ func (o *originReader) readTerms(ctx context.Context, charges []usageCharge) err
 		return nil
 	}
 	offerings, err := postgres.OfferingVersions(ctx, snap.Tx, snap.ClusterID, unknown)
+	if err != nil {
+		return err
+	}
 	for _, offering := range offerings {
 		o.terms[offering.ID], _ = objects.RecordedTerms(offering) // Invalid terms charge nothing.
 	}
-	return err
+	return nil
 }
 
 // A usageVisitor receives usage of a span. firstRan is no later than its start.
@@ -197,15 +204,21 @@ func readAllocations(ctx context.Context, s *store.Snapshot, hours postgres.Hour
 		})
 	}
 	queries, err := postgres.ChargedAggregations(ctx, s.Tx, postgres.Scope{ClusterID: s.ClusterID, Aggregation: s.Aggregation}, hours)
-	for i := 0; err == nil && i < len(queries); i++ {
-		queries[i].Inline = slices.Values(metered)
-		err = postgres.ReadWorkloadUsage(ctx, s.Tx, queries[i], filter, func(u postgres.Usage) {
+	if err != nil {
+		return err
+	}
+	for _, q := range queries {
+		q.Inline = slices.Values(metered)
+		err := postgres.ReadWorkloadUsage(ctx, s.Tx, q, filter, func(u postgres.Usage) {
 			for _, m := range u.Meters {
 				visit(spans[u.SubscriptionIndex], m, u.Workload, u.Hour)
 			}
 		})
+		if err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 func readSeries(ctx context.Context, s *store.Snapshot, hours postgres.Hours, filter postgres.SourceFilter, spans []*chargedSpan, visit usageVisitor) error {

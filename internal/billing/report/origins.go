@@ -74,7 +74,7 @@ func (ws weights) merged() weights {
 	return merged
 }
 
-// divide returns the parts of an amount. Without a positive weight, all is that of fallback.
+// divide apportions an amount by weight. If no weight is positive, fallback gets the whole amount.
 func (ws weights) divide(amount bill.Micros, fallback bill.Origin) weights {
 	parts := ws.merged()
 	values := make([]*big.Int, len(parts))
@@ -127,7 +127,7 @@ func (o *originReader) readCharges(ctx context.Context, day bill.Period, visit e
 			if err := visit(e, provisional); err != nil {
 				return err
 			}
-			provisional = 0 // Only totals show it.
+			provisional = 0 // It appears only in totals, so the first part carries all of it.
 		}
 		return nil
 	})
@@ -136,8 +136,11 @@ func (o *originReader) readCharges(ctx context.Context, day bill.Period, visit e
 // readShares divides each group of usage charges by the quantities that it has billed.
 func (o *originReader) readShares(ctx context.Context, day bill.Period) (map[chargeKey]weights, error) {
 	spans, err := o.readSpans(ctx, day)
-	if err != nil || len(spans) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(spans) == 0 {
+		return map[chargeKey]weights{}, nil
 	}
 	if err := o.readUsage(ctx, day, spans); err != nil {
 		return nil, err

@@ -37,14 +37,22 @@ type recordedBudget struct {
 
 // project visits the expected entries of the hours that are not final.
 func (c chargeable) project(month bill.Month, byDay bool, visit func(bill.Entry) error) error {
-	entries, err := c.Project(month, byDay)
-	if err = cmp.Or(c.err, err); err != nil {
-		return fmt.Errorf("cannot forecast Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
+	if c.err != nil {
+		return c.cannotForecast(c.err)
 	}
+	entries, err := c.Project(month, byDay)
+	if err != nil {
+		return c.cannotForecast(err)
+	}
+	// A budget uses an incomplete forecast, so a failed entry must not drop the others.
 	for _, e := range entries {
 		err = errors.Join(err, visit(e))
 	}
 	return err
+}
+
+func (c chargeable) cannotForecast(err error) error {
+	return fmt.Errorf("cannot forecast Subscription %s/%s: %w", c.Version.Namespace, c.Version.Name, err)
 }
 
 // accrue visits the part of the month's fee that has accrued and is not charged yet.
@@ -76,20 +84,19 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 	var all []chargeable
 	q := r.snapshot.Query("the terms of the Subscriptions", sqlFile("forecast_terms"), pgx.NamedArgs{"uids": r.uids, "starting": dates.starting()})
 	err = postgres.Each(ctx, r.snapshot.Tx, q, func(s *row) error {
-		c := chargeable{sharesIdle: s.SharesIdle}
-		c.Version = r.versions[s.ID]
-		c.Active = s.ActivePeriod
-		c.FinalEnd = s.FinalEnd
-		c.FeeCurrency = s.FeeCurrency
-		c.Active = dates.apply(c.Version.UID, c.Active, c.FinalEnd)
-		c.ChargedEnd = s.ChargedEnd
-		c.Idle = r.shares[c.Version.UID]
+		version := r.versions[s.ID]
+		c := chargeable{sharesIdle: s.SharesIdle, Subscription: forecast.Subscription{
+			Version: version, Active: dates.apply(version.UID, s.ActivePeriod, s.FinalEnd),
+			FinalEnd: s.FinalEnd, ChargedEnd: s.ChargedEnd, FeeCurrency: s.FeeCurrency, Idle: r.shares[version.UID],
+		}}
 		if s.Budget != nil {
 			c.budget = &bill.Budget{Amount: bill.Micros(s.Budget.AmountMicros), Currency: s.Budget.Currency}
 		}
 		if s.Fee != nil {
-			var terms tick.Terms
-			if terms, c.err = objects.FeeTerms(s.Fee); c.err == nil {
+			terms, err := objects.FeeTerms(s.Fee)
+			if err != nil {
+				c.err = err
+			} else {
 				c.Fee = &terms
 			}
 		}
@@ -104,9 +111,8 @@ func (r *entryReader) chargeables(ctx context.Context) ([]chargeable, error) {
 
 // readSamples sets the usage of each Subscription that has enough final hours.
 func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
-	// By month.
-	samples := map[string]*sample{}
-	sampled := map[time.Time]*sumQuery{}
+	samples := map[string]*sample{} // By uid.
+	sampled := map[bill.Month]*sumQuery{}
 	for i := range all {
 		p, sufficient := all[i].Sample()
 		if !sufficient {
@@ -116,7 +122,7 @@ func (r *entryReader) readSamples(ctx context.Context, all []chargeable) error {
 		uid := all[i].Version.UID
 		samples[uid] = &sample{hours: p, days: wholeDays(p), usage: all[i].Usage}
 		for _, days := range wholeDays(p).Split(false) {
-			month := days.Month().Start()
+			month := days.Month()
 			q := cmp.Or(sampled[month], &sumQuery{days: days, usageOnly: true})
 			sampled[month] = q
 			q.uids = append(q.uids, uid)
@@ -146,8 +152,11 @@ type sample struct {
 
 func (s *sample) add(source forecast.Source, amount money.Micros) error {
 	sum, err := money.Sum(money.Micros(s.usage[source]), amount)
+	if err != nil {
+		return err
+	}
 	s.usage[source] = bill.Micros(sum)
-	return err
+	return nil
 }
 
 func (s *sample) addDays(sum *storedSum) error {

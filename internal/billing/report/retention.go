@@ -13,8 +13,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
-// requireSummed is RequireRetained for the part p of a bill, where the stored sums can stand for
-// dropped charges.
+// requireSummed is like [store.Snapshot.RequireRetained] for the part p of a bill, but accepts
+// dropped charges that the stored sums replace.
 func requireSummed(ctx context.Context, s *store.Snapshot, q Query, p bill.Period) error {
 	gaps, err := s.Gaps(ctx, p, "subscription_charges")
 	if err != nil {
@@ -60,8 +60,8 @@ func unsummed(ctx context.Context, s *store.Snapshot, q Query, gap bill.Period) 
 	end := wholeDays(gap).To
 	last := bill.MonthOf(end).Start()
 	summed := s.Query("the sums", sqlFile("sums_replace_rows"), pgx.NamedArgs{"months": starts, "uids": uids, "last_month": last, "hours": int(end.Sub(last).Hours())})
-	err = postgres.Each(ctx, s.Tx, summed, func(month *time.Time) error {
-		if days := wholeDays(gap.Within(bill.MonthOf(*month).Period())); days.From.Before(days.To) {
+	err = postgres.Each(ctx, s.Tx, summed, func(month *bill.Month) error {
+		if days := wholeDays(gap.Within(month.Period())); days.From.Before(days.To) {
 			rest = append(rest, bill.Period{From: gap.From, To: days.From})
 			gap.From = days.To
 		}

@@ -80,6 +80,9 @@ func liveSubscriptions(ctx context.Context, s *store.Snapshot) (namespaces map[s
 // it returns the last.
 func liveAccounts(ctx context.Context, s *store.Snapshot) (map[string]*AccountSummary, error) {
 	recorded, err := s.Accounts(ctx)
+	if err != nil {
+		return nil, err
+	}
 	accounts := map[string]*AccountSummary{}
 	named := map[string]bool{}
 	for _, a := range slices.Backward(recorded) {
@@ -88,7 +91,7 @@ func liveAccounts(ctx context.Context, s *store.Snapshot) (map[string]*AccountSu
 			named[a.Name] = true
 		}
 	}
-	return accounts, err
+	return accounts, nil
 }
 
 // checkSubscriptions finds the account of each Subscription, and then checks the budgets. In this
@@ -111,8 +114,11 @@ func checkSubscriptions(ctx context.Context, s *store.Snapshot, loader *month.Lo
 		}
 	}
 	checks, err := CheckBudgets(ctx, s, month, budgets)
+	if err != nil {
+		return nil, err
+	}
 	for i, b := range budgeted {
 		all[i].BudgetStatus = checks[b.UID].BudgetStatus
 	}
-	return all, err
+	return all, nil
 }

@@ -82,9 +82,9 @@ func eachSum(ctx context.Context, s *store.Snapshot, q sumQuery, visit func(*sto
 }
 
 // eachTotal visits the selected sums of a month, with an Amount instead of days.
-func (r *entryReader) eachTotal(ctx context.Context, month time.Time, visit func(*storedSum) error) error {
+func (r *entryReader) eachTotal(ctx context.Context, month bill.Month, visit func(*storedSum) error) error {
 	return postgres.Each(ctx, r.snapshot.Tx, r.snapshot.Query("the sums of the charges", sqlFile("stored_totals"), pgx.NamedArgs{
-		"month": month, "uids": r.uids, "final_only": r.query.FinalOnly, "by_meter": r.bySource(), "by_version": r.cohorts == nil || !r.cohorts.one,
+		"month": month.Start(), "uids": r.uids, "final_only": r.query.FinalOnly, "by_meter": r.bySource(), "by_version": r.cohorts == nil || !r.cohorts.one,
 	}), visit)
 }
 
@@ -95,8 +95,11 @@ func summedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months
 	}
 	for p.From.Before(p.To) {
 		month, err := postgres.NextSummedMonth(ctx, s.Tx, s.ClusterID, p)
-		if err != nil || month.IsZero() {
-			return months, err
+		if err != nil {
+			return nil, err
+		}
+		if month.IsZero() {
+			return months, nil
 		}
 		months = append(months, month)
 		p.From = month.End()
@@ -104,7 +107,8 @@ func summedMonths(ctx context.Context, s *store.Snapshot, p bill.Period) (months
 	return months, nil
 }
 
-// A partReader calls read, which visits the charges of one part of a month.
+// A partReader is called for each part of a month. It calls read with the visitor for the charges
+// of that part.
 type partReader = func(read func(entryVisitor) error) error
 
 // readCharges reads the charges of p in order and month by month, because accounts change by month. Whole
@@ -117,18 +121,18 @@ func (r *entryReader) readCharges(ctx context.Context, p bill.Period, each partR
 	for _, month := range months {
 		part := p.Within(month.Period())
 		days := wholeDays(part)
-		if r.origins != nil { // They follow from the rows.
-			days.From = part.To
-			days.To = part.To
+		if r.origins != nil { // Origins need the rows, so no day is read from the sums.
+			days = bill.Period{From: part.To, To: part.To}
 		}
-		err = r.readHours(ctx, bill.Period{From: part.From, To: days.From}, each)
-		if err == nil && days.From.Before(days.To) {
-			err = r.readDays(ctx, days, each)
+		if err := r.readHours(ctx, bill.Period{From: part.From, To: days.From}, each); err != nil {
+			return err
 		}
-		if err == nil {
-			err = r.readHours(ctx, bill.Period{From: days.To, To: part.To}, each)
+		if days.From.Before(days.To) {
+			if err := r.readDays(ctx, days, each); err != nil {
+				return err
+			}
 		}
-		if err != nil {
+		if err := r.readHours(ctx, bill.Period{From: days.To, To: part.To}, each); err != nil {
 			return err
 		}
 	}
@@ -185,10 +189,15 @@ func (b *bucket) add(position int, key sumKey, s *storedSum, amount money.Micros
 // readDays reads the sums of whole days of one month.
 func (r *entryReader) readDays(ctx context.Context, days bill.Period, each partReader) error {
 	keys, buckets, err := r.fillBuckets(ctx, days)
-	for i := 0; err == nil && i < len(buckets); i++ {
-		err = each(func(visit entryVisitor) error { return r.visitBucket(ctx, keys, buckets[i], visit) })
+	if err != nil {
+		return err
 	}
-	return err
+	for _, b := range buckets {
+		if err := each(func(visit entryVisitor) error { return r.visitBucket(ctx, keys, b, visit) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys []sumKey, buckets []*bucket, err error) {
@@ -237,7 +246,7 @@ func (r *entryReader) fillBuckets(ctx context.Context, days bill.Period) (keys [
 	if daily {
 		err = eachSum(ctx, r.snapshot, sumQuery{days: days, uids: r.uids, finalOnly: r.query.FinalOnly}, add)
 	} else {
-		err = r.eachTotal(ctx, days.From, add)
+		err = r.eachTotal(ctx, days.Month(), add)
 	}
 	return keys, buckets, err
 }

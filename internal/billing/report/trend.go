@@ -62,19 +62,24 @@ func ReadMonths(ctx context.Context, s *store.Snapshot, q Query) (Months, error)
 		return nil, err
 	}
 	anyDropped, err := isDropped(ctx, s, q, q.Period)
+	if err != nil {
+		return nil, err
+	}
 	var months Months
 	for _, p := range q.Period.Split(false) {
 		m := Month{Month: p.Month(), Closed: all.Closed(p.Month()), Coverage: NoCharges}
-		dropped := false
-		if err == nil && anyDropped {
-			dropped, err = isDropped(ctx, s, q, p)
-		}
-		if dropped {
-			m.Coverage = Dropped
+		if anyDropped {
+			dropped, err := isDropped(ctx, s, q, p)
+			if err != nil {
+				return nil, err
+			}
+			if dropped {
+				m.Coverage = Dropped
+			}
 		}
 		months = append(months, m)
 	}
-	return months, err
+	return months, nil
 }
 
 func isDropped(ctx context.Context, s *store.Snapshot, q Query, p bill.Period) (bool, error) {
@@ -135,7 +140,8 @@ func (m Months) Dropped() (names []string) {
 // retained returns p without the dropped months at its start.
 func (m Months) retained(p bill.Period) bill.Period {
 	for i := 0; i < len(m) && m[i].Coverage == Dropped; i++ {
-		if p.From = p.Month().End(); p.From.After(p.To) {
+		p.From = p.Month().End()
+		if p.From.After(p.To) {
 			p.From = p.To
 		}
 	}

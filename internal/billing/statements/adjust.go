@@ -67,8 +67,11 @@ func (q AdjustRequest) checkMeter(ctx context.Context, snap *store.Snapshot) err
 		return nil
 	}
 	custom, err := snap.CustomMeters(ctx)
-	if err != nil || custom.Known(meter.Name(q.Meter)) {
+	if err != nil {
 		return err
+	}
+	if custom.Known(meter.Name(q.Meter)) {
+		return nil
 	}
 	return q.invalidMeter(custom)
 }
@@ -85,8 +88,11 @@ func Adjust(ctx context.Context, db *store.Store, q AdjustRequest) (BookingResul
 func (q AdjustRequest) repeats(ctx context.Context, snap *store.Snapshot, stored []statement.Adjustment) (bool, error) {
 	a := stored[0]
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
+	if err != nil {
+		return false, err
+	}
 	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month &&
-		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter, err
+		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter, nil
 }
 
 func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]statement.Adjustment, error) {
@@ -121,9 +127,12 @@ func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]sta
 // currency returns the currency to book in, which the Subscription must have been billed in.
 func (q AdjustRequest) currency(ctx context.Context, snap *store.Snapshot, match store.Match) (string, error) {
 	billed, err := query[string](ctx, snap, "the currencies", sqlFile("currencies"), pgx.NamedArgs{"uid": match.UID, "namespace": match.Namespace})
+	if err != nil {
+		return "", err
+	}
 	switch {
-	case err != nil, slices.Contains(billed, q.Currency):
-		return q.Currency, err
+	case slices.Contains(billed, q.Currency):
+		return q.Currency, nil
 	case q.Currency == "" && len(billed) == 1 && billed[0] != bill.UnknownCurrency:
 		return billed[0], nil
 	}
@@ -165,8 +174,11 @@ func (q AdjustRequest) doubts(ctx context.Context, snap *store.Snapshot, match s
 // resolveUnique refuses a name that several Subscriptions have had.
 func resolveUnique(ctx context.Context, snap *store.Snapshot, subscription string) (store.Match, error) {
 	match, err := snap.Resolve(ctx, subscription)
-	if err != nil || match.Holders == 1 {
-		return match, err
+	if err != nil {
+		return store.Match{}, err
+	}
+	if match.Holders == 1 {
+		return match, nil
 	}
 	return match, bill.Refuse(bill.Blocker{Reason: ReasonAmbiguousName, Subject: subscription, Message: fmt.Sprintf(
 		"%d Subscriptions have had this name. Give the uid instead: the newest is %s, and bill -o json shows the others.", match.Holders, match.UID)})
@@ -177,9 +189,15 @@ func resolveUnique(ctx context.Context, snap *store.Snapshot, subscription strin
 // name was reused.
 func refersTo(ctx context.Context, snap *store.Snapshot, subscription, uid string) (bool, error) {
 	match, err := snap.Resolve(ctx, subscription)
-	if err != nil || match.Holders == 1 {
-		return match.UID == uid, err
+	if err != nil {
+		return false, err
+	}
+	if match.Holders == 1 {
+		return match.UID == uid, nil
 	}
 	holder, err := snap.Resolve(ctx, uid)
-	return holder.Namespace == match.Namespace && holder.Name == match.Name, err
+	if err != nil {
+		return false, err
+	}
+	return holder.Namespace == match.Namespace && holder.Name == match.Name, nil
 }

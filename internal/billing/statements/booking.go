@@ -98,12 +98,18 @@ func (b Booking) book(ctx context.Context, db *store.Store, op operation) (Booki
 			return b.requireRepeat(ctx, snap, op, result.Adjustments)
 		}
 		rows, err := op.prepare(ctx, snap)
-		if err != nil || len(rows) == 0 {
+		if err != nil {
 			return err
 		}
+		if len(rows) == 0 {
+			return nil
+		}
 		result.Adjustments = rows
-		if err := b.complete(ctx, snap, rows); err != nil || b.DryRun {
+		if err := b.complete(ctx, snap, rows); err != nil {
 			return err
+		}
+		if b.DryRun {
+			return nil
 		}
 		result.Created = true
 		result.Adjustments, err = b.store(ctx, snap, rows)
@@ -123,10 +129,13 @@ func (b Booking) requireRepeat(ctx context.Context, snap *store.Snapshot, op ope
 	}
 	if same && first.Reason == b.Reason {
 		reversal, err := readAdjustments(ctx, snap, "a.reverses = @id AND a.item = 1", pgx.NamedArgs{"id": b.ID})
+		if err != nil {
+			return err
+		}
 		for _, a := range reversal {
 			b.warn(fmt.Sprintf("%s was reversed by %s; to book it again, use a new --id", b.ID, a.ID))
 		}
-		return err
+		return nil
 	}
 	return bill.Refuse(bill.Blocker{Reason: ReasonIDConflict, Subject: b.ID, Message: fmt.Sprintf(
 		"A %s with other arguments was booked under this id at %s. Choose another --id; to undo it, use adjust --reverse %s.",

@@ -25,11 +25,14 @@ func sumLate(ctx context.Context, r store.ChargeReader, month bill.Month) ([]cha
 
 func lateSpans(ctx context.Context, snap *store.Snapshot, month bill.Month) (spans, error) {
 	late, err := snap.LateHours(ctx, month.Start())
+	if err != nil {
+		return nil, err
+	}
 	all := make(spans, len(late))
 	for _, c := range late {
 		all[c.UID] = span{first: c.FirstHour, last: c.LastHour}
 	}
-	return all, err
+	return all, nil
 }
 
 // billable returns the final charges that precede their Subscription's first provisional
@@ -44,12 +47,15 @@ func billable(ctx context.Context, r store.ChargeReader, sums []chargeSum) ([]ch
 		}
 	}
 	result, err := r.Hours(ctx, shortened.list())
+	if err != nil {
+		return nil, err
+	}
 	for _, c := range sums {
 		if _, replaced := shortened[c.UID]; c.Final && !replaced {
 			result = append(result, c)
 		}
 	}
-	return result, err
+	return result, nil
 }
 
 // LateHours returns the hours of earlier months whose unbilled charges, final or not, go

@@ -26,7 +26,7 @@ type CloseRequest struct {
 	Allow          []string // Reasons from Waivable.
 	DryRun         bool
 
-	// Each of these that is empty is that of the previous close, and [None] removes it.
+	// An empty detail or prefix defaults to that of the previous close. [None] removes it.
 	IssuerDetails statement.IssuerDetails
 	NumberPrefix  string
 
@@ -81,7 +81,8 @@ func Close(ctx context.Context, db *store.Store, q CloseRequest) (CloseResult, e
 		if err != nil {
 			return err
 		}
-		if result.AlreadyClosed = history.Closed(q.Month); result.AlreadyClosed {
+		if history.Closed(q.Month) {
+			result.AlreadyClosed = true
 			if result.Statements, err = List(ctx, snap, Filter{Month: q.Month}); err != nil {
 				return err
 			}
@@ -121,8 +122,11 @@ func Blockers(ctx context.Context, snap *store.Snapshot, q CloseRequest) ([]bill
 	cluster := *snap
 	cluster.Scope = store.Scope{}
 	history, err := cluster.Closes(ctx)
-	if err != nil || history.Closed(q.Month) {
+	if err != nil {
 		return nil, err
+	}
+	if history.Closed(q.Month) {
+		return nil, nil
 	}
 	d, err := newDraft(ctx, &cluster, history, q)
 	if err != nil {

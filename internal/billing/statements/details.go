@@ -61,7 +61,8 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	return addReasons(ctx, snap, d.statements)
 }
 
-// contractDetails shows the figures of a pool only to the account or the namespace that has all of it.
+// contractDetails returns the details of a contract line. They include the figures of a pool only
+// if all of its Subscriptions belong to the statement's account or namespace.
 func (d directory) contractDetails(e settlement.Explanation, s *statement.Statement, l *statement.Line) statement.LineDetails {
 	return e.Details(s, l, func(p *settlement.Pool) bool {
 		return p.AccountUID == s.AccountUID &&
@@ -84,7 +85,7 @@ func (d directory) tenant(s *statement.Statement) string {
 	return cmp.Or(d.versions[newest.VersionID], &bill.Version{}).Tenant
 }
 
-// customMeters returns those that the statement's lines name.
+// customMeters returns the custom meters that the statement's lines name.
 func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom {
 	named := meter.Catalog{}
 	for i := range s.Lines {
@@ -97,7 +98,7 @@ func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom 
 	return slices.SortedFunc(maps.Values(named), func(a, b meter.Custom) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// addReasons adds those of the adjustments, and then describes the statements.
+// addReasons copies each adjustment's reason to its lines, and then calls Describe on the statements.
 // Adjustments never change and outlive retention, so a statement needs no copy of their reasons.
 func addReasons(ctx context.Context, snap *store.Snapshot, all []statement.Statement) error {
 	byID := map[string][]*statement.Line{}

@@ -87,8 +87,11 @@ func (d *draft) noteIdle(settled settlement.Result) {
 
 // store writes the pools and books the shares, after the row in billing_periods.
 func (s idleSharing) store(ctx context.Context, snap *store.Snapshot, month bill.Month, now time.Time) error {
-	if err := idleMonth(snap, month).StorePools(ctx, s.totals.Pools); err != nil || len(s.shares) == 0 {
+	if err := idleMonth(snap, month).StorePools(ctx, s.totals.Pools); err != nil {
 		return err
+	}
+	if len(s.shares) == 0 {
+		return nil
 	}
 	return postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, s.shares, now)
 }
@@ -106,15 +109,21 @@ func storedIdleReport(ctx context.Context, snap *store.Snapshot, month bill.Mont
 	missing, err := query[int](ctx, snap, "the close",
 		"SELECT idle_hours_missing FROM billing_periods WHERE cluster_id = @cluster_id AND period = @period AND idle_hours_missing IS NOT NULL",
 		pgx.NamedArgs{"period": month.Start()})
-	if err != nil || len(missing) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(missing) == 0 {
+		return nil, nil //nolint:nilnil // The report is optional.
 	}
 	pools, err := idleMonth(snap, month).StoredPools(ctx)
 	if err != nil {
 		return nil, err
 	}
 	shares, err := adjustmentsWithID(ctx, snap, idle.ID(month))
-	return newIdleReport(month, pools, missing[0], shares), err
+	if err != nil {
+		return nil, err
+	}
+	return newIdleReport(month, pools, missing[0], shares), nil
 }
 
 func newIdleReport(month bill.Month, pools []idle.Pool, missingHours int, shares []statement.Adjustment) *IdleReport {

@@ -34,11 +34,7 @@ func (q CloseRequest) validateIssuer() error {
 		}
 	}
 	if given(details.Email) {
-		err := statement.CheckText("--issuer-email", details.Email, "billing@example.com")
-		if parsed, invalid := mail.ParseAddress(details.Email); err == nil && (invalid != nil || parsed.Address != details.Email) {
-			err = bill.Invalidf("invalid --issuer-email %q: use an address without a name, such as billing@example.com", details.Email)
-		}
-		errs = append(errs, err)
+		errs = append(errs, checkIssuerEmail(details.Email))
 	}
 	if given(details.TaxID) {
 		errs = append(errs, statement.CheckText("--issuer-tax-id", details.TaxID, "DE123456789"))
@@ -47,6 +43,17 @@ func (q CloseRequest) validateIssuer() error {
 		errs = append(errs, statement.CheckPrefix("--number-prefix", q.NumberPrefix))
 	}
 	return errors.Join(errs...)
+}
+
+func checkIssuerEmail(email string) error {
+	if err := statement.CheckText("--issuer-email", email, "billing@example.com"); err != nil {
+		return err
+	}
+	parsed, err := mail.ParseAddress(email)
+	if err != nil || parsed.Address != email {
+		return bill.Invalidf("invalid --issuer-email %q: use an address without a name, such as billing@example.com", email)
+	}
+	return nil
 }
 
 // withDefaults takes the issuer, its details and the number prefix from the previous close

@@ -36,7 +36,7 @@ type priceList struct {
 	prices map[chargeKey][]statement.Price // With the hours of the charges, and fees in whole periods.
 	fees   map[string]fee                  // By Subscription uid.
 
-	perMonth map[chargeHour]bool // Of the first hours of prices: whether the rate was per month.
+	perMonth map[chargeHour]bool // Whether the rate was per month, by the first hour of each price.
 }
 
 type chargeHour struct {
@@ -78,7 +78,10 @@ func (list priceList) readPerMonth(ctx context.Context, snap *store.Snapshot) (m
 	var uids, sources []string
 	var hours []time.Time
 	for key, prices := range list.prices {
-		for i := 0; key.source.Custom() && i < len(prices); i++ {
+		if !key.source.Custom() {
+			continue
+		}
+		for i := range prices {
 			uids = append(uids, key.uid)
 			sources = append(sources, string(key.source))
 			hours = append(hours, prices[i].From)
@@ -99,11 +102,12 @@ func (list priceList) readPerMonth(ctx context.Context, snap *store.Snapshot) (m
 		BookID int64
 	}
 	q := snap.Query("the PriceBooks of the charges", sqlFile("charge_books"), pgx.NamedArgs{"uids": uids, "sources": sources, "hours": hours})
-	return perMonth, postgres.Each(ctx, snap.Tx, q, func(r *row) error {
+	err = postgres.Each(ctx, snap.Tx, q, func(r *row) error {
 		rate, _ := books[r.BookID].Custom.Lookup(r.Source)
 		perMonth[chargeHour{r.UID, r.Source, r.Hour.Unix()}] = rate.PerMonth
 		return nil
 	})
+	return perMonth, err
 }
 
 // monthlyPrices returns [statement.LineDetails.MonthlyPrices].
@@ -149,7 +153,7 @@ func addPrice(prices []statement.Price, c *chargeSum) []statement.Price {
 	p.From = earliest(p.From, added.From)
 	p.To = latest(p.To, added.To)
 	p.Quantity = p.Quantity.Add(added.Quantity)
-	p.Exact = p.Exact + added.Exact
+	p.Exact += added.Exact
 	return prices
 }
 
@@ -171,10 +175,10 @@ func readFees(ctx context.Context, snap *store.Snapshot) (map[string]fee, error)
 	}
 	fees := map[string]fee{}
 	parsed := map[string]tick.Terms{}
-	return fees, postgres.Each(ctx, snap.Tx, snap.Query("the fees", sqlFile("fees"), nil), func(r *row) error {
+	err := postgres.Each(ctx, snap.Tx, snap.Query("the fees", sqlFile("fees"), nil), func(r *row) error {
 		terms, seen := parsed[r.Fee]
-		if spec := new(v1alpha1.SubscriptionFee); !seen && json.Unmarshal([]byte(r.Fee), spec) == nil {
-			terms, _ = objects.FeeTerms(spec)
+		if !seen {
+			terms = parseFee(r.Fee)
 			parsed[r.Fee] = terms
 		}
 		if terms.PriceMicros > 0 {
@@ -182,9 +186,20 @@ func readFees(ctx context.Context, snap *store.Snapshot) (map[string]fee, error)
 		}
 		return nil
 	})
+	return fees, err
 }
 
-// details returns those of a line of kind Charge.
+// parseFee returns terms without a price if the fee is invalid.
+func parseFee(text string) tick.Terms {
+	var spec v1alpha1.SubscriptionFee
+	if err := json.Unmarshal([]byte(text), &spec); err != nil {
+		return tick.Terms{}
+	}
+	terms, _ := objects.FeeTerms(&spec)
+	return terms
+}
+
+// details returns the quantities and prices of a line of kind Charge.
 func (list priceList) details(currency string, l *statement.Line) statement.LineDetails {
 	d := statement.LineDetails{Prices: slices.Clone(list.prices[chargeKey{l.UID, l.Period, currency, l.Source()}])}
 	slices.SortFunc(d.Prices, func(a, b statement.Price) int {
@@ -232,7 +247,7 @@ func (f fee) proration() statement.Proration {
 	return statement.ByLength
 }
 
-// paidFor returns the time that the fee pays for whose periods end in (from, to].
+// paidFor returns the time that is paid for by the fee periods that end in (from, to].
 func (f fee) paidFor(from, to time.Time) (start, end time.Time) {
 	schedule := f.Apply(f.ActivePeriod)
 	before := schedule.Ticks(from)

@@ -95,8 +95,11 @@ func (r *rerating) repeats(ctx context.Context, snap *store.Snapshot, _ []statem
 		"id": r.ID, "period": r.Month.Start(), "end": r.Month.End(), "from": r.Hours.From, "to": r.Hours.To,
 		"selected": r.namespaces, "meters": r.Meters, "prices": r.pricesJSON,
 	})
-	if err != nil || len(roots) == 0 {
+	if err != nil {
 		return false, err
+	}
+	if len(roots) == 0 {
+		return false, nil
 	}
 	if r.Subscription == "" || roots[0] == "" {
 		return r.Subscription == roots[0], nil
@@ -130,8 +133,11 @@ func (r *rerating) prepare(ctx context.Context, snap *store.Snapshot) (rows []st
 	if rows, err = r.settle(ctx, snap, lines, corrected); err != nil {
 		return nil, err
 	}
-	if err := r.check(rows); err != nil || len(rows) == 0 || r.DryRun {
-		return rows, err
+	if err := r.check(rows); err != nil {
+		return nil, err
+	}
+	if len(rows) == 0 || r.DryRun {
+		return rows, nil
 	}
 	return rows, postgres.AddRerating(ctx, snap.Tx, snap.ClusterID, postgres.Rerating{
 		ID: r.ID, Reason: r.Reason, PricesJSON: r.pricesJSON, Month: r.Month, Hours: r.Hours, RootUID: root.UID, Namespaces: r.namespaces,
@@ -196,10 +202,13 @@ func (r *rerating) warnIfIncomplete(ctx context.Context, snap *store.Snapshot) e
 		 WHERE cluster_id = @cluster_id AND window_start >= @from AND window_start < @to AND NOT finalized
 		   AND (@uids::uuid[] IS NULL OR subscription_uid = ANY (@uids)) LIMIT 1`,
 		pgx.NamedArgs{"from": r.Hours.From, "to": r.Hours.To, "uids": uids})
+	if err != nil {
+		return err
+	}
 	if len(provisional) > 0 || r.Now.Before(r.Hours.To) {
 		r.warn(fmt.Sprintf("only final hours are re-rated; repeat this with a new --id when all of %s is final", r.Hours))
 	}
-	return err
+	return nil
 }
 
 // differences returns what remains to be booked for the covered meters after the earlier

@@ -62,9 +62,10 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 		a.DatabaseRole = ""
 		rows[i] = a
 	}
-	// The credit may have been spent since.
-	if kept := slices.DeleteFunc(rows, func(a statement.Adjustment) bool { return a.Kind == bill.KindPrepaid }); len(kept) < len(rows) {
-		rows = kept
+	// Prepaid credit is not reversed, because it may have been spent since.
+	isPrepaid := func(a statement.Adjustment) bool { return a.Kind == bill.KindPrepaid }
+	if slices.ContainsFunc(rows, isPrepaid) {
+		rows = slices.DeleteFunc(rows, isPrepaid)
 		q.warn("the next close settles the prepaid credits of the month again")
 	}
 	if month, isIdle := idle.MonthOf(q.Reverses); isIdle {
@@ -81,20 +82,26 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 	// A price correction (re-rating) stores only the difference from earlier ones, so
 	// reversing an earlier one makes it wrong.
 	later, err := query[string](ctx, snap, "the later re-ratings", sqlFile("later_reratings"), pgx.NamedArgs{"id": q.Reverses})
+	if err != nil {
+		return nil, err
+	}
 	for _, id := range later {
 		q.warn(fmt.Sprintf(
 			"re-rating %s was computed on top of %s, so the total will match neither; reverse it too, or run rerate with the intended prices", id, q.Reverses))
 	}
-	return rows, err
+	return rows, nil
 }
 
 // requireLatestQuantities refuses to reverse a re-rating whose changed quantities a later one
 // has taken over, because idle cost would still be divided by them.
 func (q ReverseRequest) requireLatestQuantities(ctx context.Context, snap *store.Snapshot, month bill.Month) error {
 	all, err := snap.Reratings(ctx, month)
+	if err != nil {
+		return err
+	}
 	i := slices.IndexFunc(all, func(r store.Rerating) bool { return r.ID == q.Reverses && r.HasQuantities })
 	if i < 0 {
-		return err
+		return nil
 	}
 	for _, later := range slices.Backward(all[i+1:]) {
 		if later.HasQuantities && slices.ContainsFunc(meter.Requestable(), func(m meter.Name) bool { return later.Reprices(m) && all[i].Reprices(m) }) {
@@ -115,10 +122,13 @@ func (q ReverseRequest) waiveIdle(ctx context.Context, snap *store.Snapshot, mon
 		return nil, err
 	}
 	lines, err := settlement.Difference(nil, adjustmentLines(booked))
+	if err != nil {
+		return nil, err
+	}
 	rows := make([]statement.Adjustment, len(lines))
 	for i, l := range lines {
 		rows[i] = adjustmentOf(l)
 		rows[i].Reverses = statement.Optional(q.Reverses)
 	}
-	return rows, err
+	return rows, nil
 }

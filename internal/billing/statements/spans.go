@@ -52,10 +52,11 @@ func spansOf(sums []chargeSum, selected func(chargeSum) bool) spans {
 // readSpans runs a query whose columns are uid, first_hour and last_hour.
 func readSpans(ctx context.Context, snap *store.Snapshot, sql string, args pgx.NamedArgs) (spans, error) {
 	all := spans{}
-	return all, postgres.Each(ctx, snap.Tx, snap.Query("the cut-offs", sql, args), func(c *postgres.Cutoff) error {
+	err := postgres.Each(ctx, snap.Tx, snap.Query("the cut-offs", sql, args), func(c *postgres.Cutoff) error {
 		all[c.UID] = span{first: c.FirstHour, last: c.LastHour}
 		return nil
 	})
+	return all, err
 }
 
 func (s spans) columns() Hours {

@@ -42,14 +42,21 @@ func Verify(ctx context.Context, db *store.Store, q audit.Request) (Verification
 		history, err = snap.Closes(ctx)
 		return err
 	})
+	if err != nil {
+		return v, err
+	}
 	// One snapshot per close, because a long one would hold up VACUUM and retention.
-	for i := 0; err == nil && i < len(history); i++ {
+	for i := range history {
 		c := closeCheck{result: &v, Close: history[i], earlier: history[:i], uid: uid}
-		if c.Period.End().After(q.From) && (q.To.IsZero() || c.Period.Start().Before(q.To)) {
-			err = db.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error { return c.run(ctx, snap) })
+		overlaps := c.Period.End().After(q.From) && (q.To.IsZero() || c.Period.Start().Before(q.To))
+		if !overlaps {
+			continue
+		}
+		if err := db.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error { return c.run(ctx, snap) }); err != nil {
+			return v, err
 		}
 	}
-	return v, err
+	return v, nil
 }
 
 // A closeCheck verifies the statements of one closed month.

@@ -75,7 +75,7 @@ func (c closeCheck) checkPrices(s *statement.Statement, l *statement.Line, list 
 		list.fees = nil
 	}
 	want := list.details(s.Currency, l)
-	if l.Ended.At.IsZero() { // So can a deactivation.
+	if l.Ended.At.IsZero() { // A deactivation can also be recorded after the close.
 		want.Ended = statement.Ending{}
 	}
 	if l.Source() == meter.Subscription && len(want.Prices) == len(l.Prices) && list.fees[l.UID].Ended() {

@@ -18,8 +18,11 @@ func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *store.Snapshot, 
 	m := idleMonth(snap, c.Period)
 	booked := slices.DeleteFunc(slices.Clone(adjustments), func(a statement.Adjustment) bool { return a.ID != idle.ID(c.Period) })
 	quantities, err := monthlyQuantities(ctx, m)
-	if err != nil || len(quantities) == 0 && len(booked) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(quantities) == 0 && len(booked) == 0 {
+		return nil
 	}
 	pools, err := m.StoredPools(ctx)
 	if err != nil {
@@ -40,29 +43,37 @@ func (c closeCheck) checkMonthlyIdle(ctx context.Context, snap *store.Snapshot, 
 	}
 
 	type key struct{ uid, meter, currency string }
-	amounts := map[key][2]bill.Micros{} // Booked and recomputed.
+	type comparison struct{ booked, recomputed bill.Micros }
+	amounts := map[key]comparison{}
 	for _, a := range booked {
 		k := key{a.UID, string(a.Meter), a.Currency}
-		amounts[k] = [2]bill.Micros{amounts[k][0] + a.Amount}
+		sums := amounts[k]
+		sums.booked += a.Amount
+		amounts[k] = sums
 	}
 	for _, s := range shares {
 		k := key{s.UID, string(s.Meter), s.Currency}
-		amounts[k] = [2]bill.Micros{amounts[k][0], amounts[k][1] + bill.Micros(s.Amount)}
+		sums := amounts[k]
+		sums.recomputed += bill.Micros(s.Amount)
+		amounts[k] = sums
 	}
 	for k, a := range amounts {
-		if a[0] != a[1] && !incomplete(k.uid) {
-			c.reportf("idle share of %s, %s in %s: booked %d micros, should be %d", k.uid, k.meter, k.currency, a[0], a[1])
+		if a.booked != a.recomputed && !incomplete(k.uid) {
+			c.reportf("idle share of %s, %s in %s: booked %d micros, should be %d", k.uid, k.meter, k.currency, a.booked, a.recomputed)
 		}
 	}
 	return nil
 }
 
-// monthlyQuantities returns none without an Offering that shares idle cost, and saves a pass
-// over the charges.
+// monthlyQuantities returns the billed quantities of the month. If no Offering shares idle cost, it
+// returns none without reading the charges.
 func monthlyQuantities(ctx context.Context, m postgres.IdleMonth) ([]idle.Quantity, error) {
 	sharing, err := m.SharingOfferings(ctx)
-	if err != nil || len(sharing) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(sharing) == 0 {
+		return nil, nil
 	}
 	return m.MonthlyQuantities(ctx, sharing)
 }

@@ -73,6 +73,7 @@ func (c closeCheck) checkLines(ctx context.Context, snap *store.Snapshot) error 
 	if c.FormatVersion == statement.MonthlyIdleFormat {
 		err = c.checkMonthlyIdle(ctx, snap, cutoffs, adjustments, dropped)
 	} else {
+		// Both checks report their differences even if the other fails.
 		err = errors.Join(c.checkSettlements(ctx, snap, d, booked), c.checkDetails(ctx, snap, d, charges, dropped))
 	}
 	slices.Sort(c.result.Differences[first:])

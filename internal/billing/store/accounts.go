@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -19,6 +18,9 @@ import (
 // order in which they were recorded. It ignores the scope.
 func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
 	versions, err := postgres.BillingAccounts.Latest(ctx, s.Tx, s.ClusterID)
+	if err != nil {
+		return nil, err
+	}
 	accounts := make([]contract.Account, len(versions))
 	for i, v := range versions {
 		a := &accounts[i]
@@ -30,13 +32,16 @@ func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
 		a.CreatedAt = v.CreatedAt
 		a.DeletedAt = v.DeletedAt
 	}
-	return accounts, err
+	return accounts, nil
 }
 
 // Account returns the BillingAccount that has a name, or else the last one that had it. It
 // returns ErrNotFound if there is none.
 func (s *Snapshot) Account(ctx context.Context, name string) (contract.Account, error) {
 	all, err := s.Accounts(ctx)
+	if err != nil {
+		return contract.Account{}, err
+	}
 	all = slices.DeleteFunc(all, func(a contract.Account) bool {
 		return a.Name != name || s.Scope.AccountUID != "" && (a.UID != s.Scope.AccountUID || !a.DeletedAt.IsZero())
 	})
@@ -44,7 +49,7 @@ func (s *Snapshot) Account(ctx context.Context, name string) (contract.Account, 
 		return all[i], nil
 	}
 	if len(all) == 0 {
-		return contract.Account{}, cmp.Or(err, AccountNotFound(name))
+		return contract.Account{}, AccountNotFound(name)
 	}
 	return all[len(all)-1], nil
 }
@@ -57,8 +62,11 @@ func AccountNotFound(name string) error { return fmt.Errorf("BillingAccount %q %
 // The Snapshot must be that of the whole cluster.
 func (s *Snapshot) WithoutAccounts(ctx context.Context) (*Snapshot, error) {
 	used, err := postgres.One[bool](ctx, s.Tx, s.Query("the accounts", "SELECT EXISTS (SELECT FROM billing_accounts WHERE cluster_id = @cluster_id)", nil))
-	if err != nil || !used {
-		return s, err
+	if err != nil {
+		return nil, err
+	}
+	if !used {
+		return s, nil
 	}
 	limited := *s
 	limited.Scope.Namespaces, err = postgres.All[string](ctx, s.Tx, s.Query("the namespaces", "SELECT DISTINCT namespace FROM subscriptions WHERE cluster_id = @cluster_id", nil))

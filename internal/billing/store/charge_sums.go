@@ -17,8 +17,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
-// A ChargeSum adds up charge rows of one month that agree in the first five fields and, if it was
-// requested, in the unit price. Several sums can agree in those.
+// A ChargeSum adds up the charge rows of one month that have the same version, meter, currency and
+// finality and, if it was requested, the same unit price. Several sums can have the same values.
 type ChargeSum struct {
 	UID       string
 	VersionID int64
@@ -94,7 +94,10 @@ func (r ChargeReader) Month(ctx context.Context, month bill.Month, uids []string
 		}
 	}
 	split, err := r.hours(ctx, slices.Collect(maps.Values(whole)), mixedCurrencies)
-	return append(slices.DeleteFunc(sums, mixed), split...), err
+	if err != nil {
+		return nil, err
+	}
+	return append(slices.DeleteFunc(sums, mixed), split...), nil
 }
 
 func (r ChargeReader) month(ctx context.Context, month bill.Month, uids []string) ([]ChargeSum, error) {
@@ -161,7 +164,10 @@ func (r ChargeReader) SplitPrices(ctx context.Context, sums []ChargeSum) ([]Char
 		return sums, nil
 	}
 	split, err := r.hours(ctx, slices.Collect(maps.Values(hours)), mixedPrices)
-	return append(slices.DeleteFunc(slices.Clone(sums), mixed), split...), err
+	if err != nil {
+		return nil, err
+	}
+	return append(slices.DeleteFunc(slices.Clone(sums), mixed), split...), nil
 }
 
 // The values of @only in sum_hours.sql.
@@ -171,7 +177,8 @@ const (
 	mixedPrices     = "prices"
 )
 
-// hours splits the charges that have several currencies, and with mixedPrices those that it selects.
+// hours sums the rows within the ranges; only can limit it to the rows that need splitting. A row
+// with several currencies, or with mixedPrices one with several prices, is split by PriceBook.
 func (r ChargeReader) hours(ctx context.Context, within []postgres.Cutoff, only string) ([]ChargeSum, error) {
 	if len(within) == 0 {
 		return nil, nil
@@ -201,5 +208,8 @@ func (r ChargeReader) Through(ctx context.Context, month bill.Month, uids []stri
 		}
 	}
 	rest, err := r.Hours(ctx, slices.Collect(maps.Values(shortened)))
-	return append(slices.DeleteFunc(sums, func(c ChargeSum) bool { return shortened[c.UID].UID != "" }), rest...), err
+	if err != nil {
+		return nil, err
+	}
+	return append(slices.DeleteFunc(sums, func(c ChargeSum) bool { return shortened[c.UID].UID != "" }), rest...), nil
 }

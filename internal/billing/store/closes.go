@@ -88,7 +88,10 @@ func (c Closes) Issued() (count int64) {
 // LastClosed returns the latest closed month, or the zero value.
 func (s *Snapshot) LastClosed(ctx context.Context) (bill.Month, error) {
 	closes, err := s.Closes(ctx)
-	return closes.Last(), err
+	if err != nil {
+		return 0, err
+	}
+	return closes.Last(), nil
 }
 
 // Closed reports whether all months of a period are closed.
@@ -104,10 +107,11 @@ func (s *Snapshot) Closed(ctx context.Context, p bill.Period) (bool, error) {
 func (s *Snapshot) Cutoffs(ctx context.Context, month bill.Month) (map[string]time.Time, error) {
 	const sql = "SELECT subscription_uid::text AS uid, max(last_hour) AS last_hour FROM billing_cutoffs WHERE cluster_id = @cluster_id AND period <= @period GROUP BY 1"
 	last := map[string]time.Time{}
-	return last, postgres.Each(ctx, s.Tx, s.Query("the cut-offs", sql, pgx.NamedArgs{"period": month.Start()}), func(c *postgres.Cutoff) error {
+	err := postgres.Each(ctx, s.Tx, s.Query("the cut-offs", sql, pgx.NamedArgs{"period": month.Start()}), func(c *postgres.Cutoff) error {
 		last[c.UID] = c.LastHour
 		return nil
 	})
+	return last, err
 }
 
 // LateHours returns, for each Subscription in scope, the hours before a time in which it

@@ -13,10 +13,16 @@ import (
 // are the ones that the Offerings of their activated Subscriptions charge.
 func (s *Snapshot) CustomMeters(ctx context.Context) (meter.Catalog, error) {
 	catalog, err := postgres.MeterCatalog(ctx, s.Tx, s.ClusterID)
-	if err != nil || len(catalog) == 0 || s.Scope.All() {
-		return catalog, err
+	if err != nil {
+		return nil, err
+	}
+	if len(catalog) == 0 || s.Scope.All() {
+		return catalog, nil
 	}
 	charged, err := postgres.All[meter.Name](ctx, s.Tx, s.Query("the charged custom meters", sqlFile("charged_meters"), nil))
+	if err != nil {
+		return nil, err
+	}
 	maps.DeleteFunc(catalog, func(name meter.Name, _ meter.Custom) bool { return !slices.Contains(charged, name) })
-	return catalog, err
+	return catalog, nil
 }

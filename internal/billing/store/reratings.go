@@ -23,7 +23,7 @@ type Rerating struct {
 	HasQuantities bool
 }
 
-// Reratings returns those of a month that are in effect, oldest first.
+// Reratings returns the re-ratings of a month that are in effect, oldest first.
 func (s *Snapshot) Reratings(ctx context.Context, month bill.Month) ([]Rerating, error) {
 	all, err := s.AllReratings(ctx, month)
 	if err != nil {
@@ -42,6 +42,9 @@ func (s *Snapshot) Reratings(ctx context.Context, month bill.Month) ([]Rerating,
 // AllReratings is like Reratings, but includes those that were reversed.
 func (s *Snapshot) AllReratings(ctx context.Context, month bill.Month) ([]Rerating, error) {
 	all, err := postgres.All[Rerating](ctx, s.Tx, s.Query("the re-ratings", sqlFile("reratings"), pgx.NamedArgs{"from": month.Start(), "to": month.End()}))
+	if err != nil {
+		return nil, err
+	}
 	for i := range all {
 		r := &all[i]
 		var prices struct {
@@ -63,20 +66,21 @@ func (s *Snapshot) AllReratings(ctx context.Context, month bill.Month) ([]Rerati
 			r.Offerings[name] = rerating.Offering{ShareIdle: o.ShareIdle}
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // Reversals maps the ids of re-ratings and idle shares to those of their reversals.
 type Reversals map[string]string
 
-// Reversals returns those of the whole cluster.
+// Reversals returns the reversals of the whole cluster.
 func (s *Snapshot) Reversals(ctx context.Context) (Reversals, error) {
 	const sql = "SELECT DISTINCT reverses, id FROM adjustments WHERE cluster_id = @cluster_id AND reverses IS NOT NULL AND kind IN ('rerate', 'idle', 'terms')"
 	all := Reversals{}
-	return all, postgres.Each(ctx, s.Tx, s.Query("the reversals", sql, nil), func(r *struct{ Reverses, ID string }) error {
+	err := postgres.Each(ctx, s.Tx, s.Query("the reversals", sql, nil), func(r *struct{ Reverses, ID string }) error {
 		all[r.Reverses] = r.ID
 		return nil
 	})
+	return all, err
 }
 
 // Voids reports whether an id is reversed. A reversal can be reversed in turn.

@@ -18,9 +18,12 @@ func (r Restores) Original(uid string) string { return cmp.Or(r[uid], uid) }
 func (s *Snapshot) Restores(ctx context.Context) (Restores, error) {
 	rows, err := postgres.All[struct{ UID, OriginalUID string }](ctx, s.Tx, s.Query("the restored Subscriptions",
 		"SELECT uid::text, original_uid::text FROM subscription_restores WHERE cluster_id = @cluster_id", nil))
+	if err != nil {
+		return nil, err
+	}
 	restores := make(Restores, len(rows))
 	for _, row := range rows {
 		restores[row.UID] = row.OriginalUID
 	}
-	return restores, err
+	return restores, nil
 }

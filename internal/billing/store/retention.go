@@ -24,8 +24,11 @@ func (s *Snapshot) RequireBilled(ctx context.Context, month bill.Month) error {
 		return err
 	}
 	lost, err := postgres.One[bool](ctx, s.Tx, s.Query("the billed charges", sqlFile("billed_exceeds_stored"), pgx.NamedArgs{"from": month.Start(), "to": month.End()}))
-	if err != nil || !lost {
+	if err != nil {
 		return err
+	}
+	if !lost {
+		return nil
 	}
 	return bill.Refuse(bill.Blocker{
 		Reason: bill.ReasonDataDropped, Subject: month.String(),

@@ -50,7 +50,10 @@ func (s *Snapshot) Subtree(ctx context.Context, subscription string) ([]bill.Sub
 		return all, nil
 	}
 	root, err := s.Resolve(ctx, subscription)
-	return bill.Subtree(all, root.UID), err
+	if err != nil {
+		return nil, err
+	}
+	return bill.Subtree(all, root.UID), nil
 }
 
 // UIDs returns the uids of Subtree. It returns nil if that is the whole cluster.
@@ -59,7 +62,10 @@ func (s *Snapshot) UIDs(ctx context.Context, subscription string) ([]string, err
 		return nil, nil
 	}
 	selected, err := s.Subtree(ctx, subscription)
-	return UIDsOf(selected), err
+	if err != nil {
+		return nil, err
+	}
+	return UIDsOf(selected), nil
 }
 
 // UIDsOf returns the uids of the Subscriptions. It never returns nil, which would select all Subscriptions.
@@ -86,11 +92,12 @@ func (s *Snapshot) Versions(ctx context.Context, keys []bill.Key) (map[int64]*bi
 	q := s.Query("the Subscription versions", sqlFile("versions"), pgx.NamedArgs{
 		"labels": bill.LabelNames(keys, bill.ByLabel), "namespace_labels": bill.LabelNames(keys, bill.ByNamespaceLabel),
 	})
-	return versions, postgres.Each(ctx, s.Tx, q, func(r *row) error {
+	err := postgres.Each(ctx, s.Tx, q, func(r *row) error {
 		r.Cluster = s.ClusterID
 		r.Namespace = intern(r.Namespace)
 		r.Offering = intern(r.Offering)
 		versions[r.ID] = new(r.Version)
 		return nil
 	})
+	return versions, err
 }

@@ -23,11 +23,14 @@ func (v Visibility) Shows(uid string, firstRan time.Time) bool {
 	return v.Readable && (v.owned[uid] || !firstRan.Before(v.since))
 }
 
-// Visibility returns that of a namespace. Scope.Readable must be set.
+// Visibility returns which usage of a namespace the caller may see. Scope.Readable must be set.
 func (s *Snapshot) Visibility(ctx context.Context, name string) (Visibility, error) {
 	namespace, err := s.Scope.Readable(ctx, name)
-	if err != nil || namespace == nil {
+	if err != nil {
 		return Visibility{}, err
+	}
+	if namespace == nil {
+		return Visibility{}, nil
 	}
 	v := Visibility{Readable: true, since: namespace.Created, owned: map[string]bool{}}
 	if namespace.UID == "" {

@@ -90,11 +90,11 @@ func (r *repricer) repriceCustom(ctx context.Context, p bill.Period, selected []
 	for i, c := range ranges {
 		for start := c.hours.First; start.Before(c.hours.End); start = start.Add(hour.Length) {
 			usage, err := stream.Take(i, start)
-			if err == nil {
-				err = r.priceCustom(c, start, usage)
-			}
 			if err != nil {
-				return fmt.Errorf("cannot reprice %s: %w", c.version.subscription.describe(start), err)
+				return c.version.subscription.cannotReprice(start, err)
+			}
+			if err := r.priceCustom(c, start, usage); err != nil {
+				return c.version.subscription.cannotReprice(start, err)
 			}
 		}
 	}
@@ -126,10 +126,14 @@ func (r *repricer) priceCustom(c customRange, start time.Time, usage objects.Cus
 		books := [sides]charge.PriceBooks{r.books, {id: stack.CustomBook(start, source, r.books[id])}}
 		for at := range sides {
 			rows, err := meters[at].CustomRows(start, parts, books[at])
-			if err == nil && len(rows) > 0 {
-				err = c.version.subscription.line(c.version, source, rows[0].Currency).addComputed(rows[0], at)
-			}
 			if err != nil {
+				return err
+			}
+			if len(rows) == 0 {
+				continue
+			}
+			l := c.version.subscription.line(c.version, source, rows[0].Currency)
+			if err := l.addComputed(rows[0], at); err != nil {
 				return err
 			}
 		}

@@ -103,7 +103,7 @@ func loadInputs(ctx context.Context, s *store.Snapshot, q Request, proposal *rer
 func (in *inputs) loadOfferings(ctx context.Context, s *store.Snapshot) error {
 	q := postgres.NewQuery("read the Offerings", "SELECT id, uid::text, namespace, name, spec FROM offerings WHERE cluster_id = $1 ORDER BY id", s.ClusterID)
 	err := postgres.Each(ctx, s.Tx, q, func(row *postgres.RecordedOffering) error {
-		o := &storedOffering{id: row.ID, name: row.Namespace + "/" + row.Name, charged: map[meter.Name]bool{}, variants: map[string]*offering{}}
+		o := &storedOffering{id: row.ID, name: row.Namespace + "/" + row.Name, charged: map[meter.Name]bool{}, variants: map[variantKey]*offering{}}
 		spec, _ := objects.RecordedSpec(*row)
 		o.terms, _ = objects.Terms(spec.Pricing) // Invalid terms were never charged, like empty ones.
 		in.monthly = in.monthly || hasMonthlyTerms(spec.Pricing)

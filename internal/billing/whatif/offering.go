@@ -17,8 +17,14 @@ type storedOffering struct {
 	name  string // NAMESPACE/NAME.
 	terms charge.Terms
 
-	charged  map[meter.Name]bool  // The sources that have amounts in the selected hours.
-	variants map[string]*offering // By subscription.key.
+	charged  map[meter.Name]bool // The sources that have amounts in the selected hours.
+	variants map[variantKey]*offering
+}
+
+// A variantKey is equal for Subscriptions and hours in which an Offering is repriced alike.
+type variantKey struct {
+	sources string // The sources to reprice.
+	layers  string // See [rerating.Stack.Key].
 }
 
 // An offering is a storedOffering under the layers that apply to some hours.
@@ -32,7 +38,7 @@ type offering struct {
 
 	custom *customPrices // Nil unless a custom meter is repriced.
 
-	// tallies is how many sides sum their usage separately. Equal bases share a sum.
+	// tallies is the number of usage sums: 2 if the proposal changes the basis of a meter, else 1.
 	tallies side
 }
 
@@ -80,7 +86,8 @@ func (in *inputs) newOffering(stored *storedOffering, stack rerating.Stack, sour
 			replaced[m.Name] = in.booksAt(m.Name, rate)
 		}
 	}
-	if o.repriceUsage = !reflect.DeepEqual(before.Meters, after.Meters) || len(replaced) > 0; !o.repriceUsage {
+	o.repriceUsage = !reflect.DeepEqual(before.Meters, after.Meters) || len(replaced) > 0
+	if !o.repriceUsage {
 		return o
 	}
 	for at, t := range o.terms {

@@ -68,24 +68,28 @@ spec:
 // kinds and for unknown, repeated or invalid fields.
 func ParsePrices(data []byte) (Prices, error) {
 	p := Prices{Offerings: map[string]v1alpha1.Pricing{}}
-	err := p.addDocuments(data)
-	if err == nil && p.PriceBook == nil && len(p.Offerings) == 0 {
-		err = errors.New("the file has no PriceBook or Offering")
+	if err := p.addDocuments(data); err != nil {
+		return Prices{}, invalidFile(err)
 	}
-	if err != nil {
-		return Prices{}, bill.Invalidf("%w\nThe file holds a PriceBook, Offerings or both, separated by ---. For example:\n%s", err, exampleFile)
+	if p.PriceBook == nil && len(p.Offerings) == 0 {
+		return Prices{}, invalidFile(errors.New("the file has no PriceBook or Offering"))
 	}
 	return p, nil
 }
 
+func invalidFile(err error) error {
+	return bill.Invalidf("%w\nThe file holds a PriceBook, Offerings or both, separated by ---. For example:\n%s", err, exampleFile)
+}
+
 func (p *Prices) addDocuments(data []byte) error {
 	data, err := manifest.Clean(data)
-	if err == nil {
-		err = manifest.Fields(data, checkNumber)
-	}
 	if err != nil {
 		return err
 	}
+	if err := manifest.Fields(data, checkNumber); err != nil {
+		return err
+	}
+	// Read also returns the documents before an unreadable one, whose errors come first.
 	documents, err := manifest.Read[json.RawMessage](data, manifest.Strict)
 	for i, document := range documents {
 		if err := p.addObject(document); err != nil {

@@ -169,12 +169,13 @@ func validatePricing(p v1alpha1.Pricing) error {
 	seen := map[meter.Name]bool{}
 	for i, declared := range p.CustomMeters {
 		name := meter.Name(declared.Name)
-		switch err := validateMargins(declared.Margins); {
+		switch {
 		case !name.Custom() || name != name.Meter():
 			return fmt.Errorf("customMeters[%d].name must be the name of a CustomMeter, without a class, not %.60q", i, name)
 		case seen[name]:
 			return fmt.Errorf("customMeters[%d] repeats %s; keep one", i, name)
-		case err != nil:
+		}
+		if err := validateMargins(declared.Margins); err != nil {
 			return fmt.Errorf("customMeters[%d].%w", i, err)
 		}
 		seen[name] = true

@@ -38,9 +38,11 @@ func (r *repricer) countCluster(ctx context.Context, month bill.Month, layers []
 	for _, s := range all.subscriptions {
 		s.sources = rerated(s)
 	}
-	err = all.run(ctx, month.Period(), layers)
+	if err := all.run(ctx, month.Period(), layers); err != nil {
+		return err
+	}
 	r.quantities = all.quantities
-	return err
+	return nil
 }
 
 // countQuantities records the meters whose quantity in the selected hour the proposal changes.
@@ -90,7 +92,8 @@ func (r *repricer) countUnbilled(a *charge.Allocation, start time.Time, owners [
 			}
 			unbilled[at] = r.acc.Unbilled(a, start, name, payers)
 		}
-		if change := unbilled[proposed].Sub(unbilled[proposed], unbilled[original]); change.Sign() != 0 {
+		change := unbilled[proposed].Sub(unbilled[proposed], unbilled[original])
+		if change.Sign() != 0 {
 			if s.unbilled == nil {
 				s.unbilled = map[meter.Name]*big.Rat{}
 			}

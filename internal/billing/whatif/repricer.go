@@ -35,7 +35,7 @@ type repricer struct {
 	loader *month.Loader
 
 	sharesIdle       bool // A selected Subscription shares idle cost.
-	countsQuantities bool // Any Subscription does.
+	countsQuantities bool // Any Subscription of the cluster shares idle cost.
 
 	// countsBilled makes totals include the quantities of built-in meters. That is slower,
 	// and only re-ratings and monthly terms need them.
@@ -59,12 +59,15 @@ type repricer struct {
 	owners       []*subscription // Of the allocation that is being read.
 }
 
-// keptHours holds the count and the first of the Subscription hours that were not
-// reproduced, for example because their usage data is gone, and of those among them that
-// have amounts that a re-rating must reprice. They keep their stored amounts.
+// keptHours describes the Subscription hours that were not reproduced, for example because their
+// usage data is gone. They keep their stored amounts.
 type keptHours struct {
-	count, charged      int
-	first, firstCharged string
+	count int
+	first string
+
+	// The same for those of them with amounts that a re-rating must reprice.
+	charged      int
+	firstCharged string
 }
 
 func newRepricer(ctx context.Context, s *store.Snapshot, q Request, proposal *rerating.Layer) (*repricer, error) {
@@ -165,8 +168,11 @@ func (r *repricer) keptWarning() []string {
 // sums are not reproduced are compared hour by hour.
 func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 	differing, err := r.reprice(ctx, day, r.subscriptions, r.uids)
-	if err != nil || len(differing) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(differing) == 0 {
+		return nil
 	}
 	uids := make([]string, len(differing))
 	for i, s := range differing {
@@ -178,10 +184,11 @@ func (r *repricer) repriceDay(ctx context.Context, day bill.Period) error {
 			return err
 		}
 		for _, s := range kept {
-			r.kept.count = r.kept.count + 1
+			r.kept.count++
 			r.kept.first = cmp.Or(r.kept.first, s.describe(start))
-			if s.keepUnreproduced() && s.stack.Exact(start) {
-				r.kept.charged = r.kept.charged + 1
+			charged := s.keepUnreproduced()
+			if charged && s.stack.Exact(start) {
+				r.kept.charged++
 				r.kept.firstCharged = cmp.Or(r.kept.firstCharged, s.describe(start))
 			}
 			if err := r.addToResult(s, start); err != nil {
@@ -198,11 +205,7 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 	for _, s := range selected {
 		s.enter(p.From)
 	}
-	skipped, err := r.readCharges(ctx, sqlFile("charges"), p, uids)
-	if err == nil && skipped {
-		_, err = r.readCharges(ctx, sqlFile("charges_without_currency"), p, uids)
-	}
-	if err != nil {
+	if err := r.readStored(ctx, p, uids); err != nil {
 		return nil, fmt.Errorf("cannot read the charges of %s: %w", p, err)
 	}
 	if err := r.priceHours(ctx, p, selected); err != nil {
@@ -219,6 +222,20 @@ func (r *repricer) reprice(ctx context.Context, p bill.Period, selected []*subsc
 		}
 	}
 	return differing, nil
+}
+
+// readStored adds the stored charges of p to their Subscriptions. The rare ones without a currency
+// need a second query.
+func (r *repricer) readStored(ctx context.Context, p bill.Period, uids []string) error {
+	skipped, err := r.readCharges(ctx, sqlFile("charges"), p, uids)
+	if err != nil {
+		return err
+	}
+	if !skipped {
+		return nil
+	}
+	_, err = r.readCharges(ctx, sqlFile("charges_without_currency"), p, uids)
+	return err
 }
 
 // readCharges adds the stored charges to their Subscriptions. It reports whether it
@@ -298,7 +315,7 @@ func (r *repricer) priceHour(allocations *postgres.AllocationReader, start time.
 		}
 		for at := range sides {
 			if err := s.priceHour(&r.acc, start, at); err != nil {
-				return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
+				return s.cannotReprice(start, err)
 			}
 		}
 		s.noteCustom()
@@ -364,7 +381,10 @@ func (r *repricer) addToResult(s *subscription, day time.Time) error {
 		before := bill.Entry{Version: l.version.properties, Meter: string(l.meter), Time: day, Currency: l.currency, Amount: bill.Micros(l.stored)}
 		after := before
 		after.Amount = bill.Micros(l.computed[proposed])
-		if err := cmp.Or(r.before.Add(before), r.after.Add(after)); err != nil {
+		if err := r.before.Add(before); err != nil {
+			return err
+		}
+		if err := r.after.Add(after); err != nil {
 			return err
 		}
 	}

@@ -122,13 +122,19 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 // allocations. Its hours become final without waiting for them. The same holds for adding a
 // custom meter to any Subscription.
 func (r *repricer) requireFinalUsage(ctx context.Context) error {
-	if err := r.requireSettled(ctx); err != nil || len(r.newlyMetered) == 0 {
+	if err := r.requireSettled(ctx); err != nil {
 		return err
+	}
+	if len(r.newlyMetered) == 0 {
+		return nil
 	}
 	first, err := postgres.One[time.Time](ctx, r.snapshot.Tx, r.snapshot.Query("the provisional allocations", sqlFile("first_provisional"),
 		pgx.NamedArgs{"aggregation": r.snapshot.Aggregation, "hours": slices.Collect(maps.Keys(r.newlyMetered))}))
-	if err != nil || first.IsZero() {
+	if err != nil {
 		return err
+	}
+	if first.IsZero() {
+		return nil
 	}
 	start := first.UTC().Format("2006-01-02T15")
 	return bill.Refuse(bill.Blocker{
@@ -144,13 +150,7 @@ func earlierLayers(ctx context.Context, s *store.Snapshot, month bill.Month) ([]
 	}
 	layers := make([]*rerating.Layer, len(stored))
 	for i := range stored {
-		var (
-			prices Prices
-			parsed *rerating.Layer
-		)
-		if err = json.Unmarshal(stored[i].Prices, &prices); err == nil {
-			parsed, err = prices.layer()
-		}
+		parsed, err := decodeLayer(stored[i].Prices)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the prices of re-rating %s: %w", stored[i].ID, err)
 		}
@@ -161,6 +161,15 @@ func earlierLayers(ctx context.Context, s *store.Snapshot, month bill.Month) ([]
 		}
 	}
 	return layers, nil
+}
+
+// decodeLayer returns the layer of the prices that a re-rating stored.
+func decodeLayer(stored json.RawMessage) (*rerating.Layer, error) {
+	var prices Prices
+	if err := json.Unmarshal(stored, &prices); err != nil {
+		return nil, err
+	}
+	return prices.layer()
 }
 
 // cover sets which meters and hours of each Subscription the proposal applies to.
@@ -270,12 +279,12 @@ func (r *repricer) severalPrices(changed []settlement.Line) (found []string) {
 	}
 	for _, m := range slices.SortedFunc(maps.Keys(sources), meter.Compare) {
 		used := r.booksUsed
-		rates := map[string]bool{}
+		rates := map[rateKey]bool{}
 		if m.Custom() {
 			used = r.customBooks[m]
 		}
 		for id := range used {
-			rates[rateKey(new(r.books[id]), m)] = true
+			rates[rateKeyOf(new(r.books[id]), m)] = true
 		}
 		if len(rates) > 1 && r.hasOneRate(m) {
 			found = append(found, fmt.Sprintf("%s had %d rates in %s, and all are replaced%s", m, len(rates), r.selection, advice))
@@ -295,12 +304,19 @@ func (r *repricer) hasOneRate(source meter.Name) bool {
 	if r.proposal.Book == nil || r.lacksRate(source, r.selection.From) {
 		return false
 	}
-	first := rateKey(r.proposal.BookAt(r.selection.From), source)
-	return !slices.ContainsFunc(r.proposal.Later, func(b rerating.DatedBook) bool { return r.selects(b.From) && rateKey(&b.PriceBook, source) != first })
+	first := rateKeyOf(r.proposal.BookAt(r.selection.From), source)
+	return !slices.ContainsFunc(r.proposal.Later, func(b rerating.DatedBook) bool { return r.selects(b.From) && rateKeyOf(&b.PriceBook, source) != first })
 }
 
-// rateKey returns equal strings for PriceBooks that price a source alike.
-func rateKey(book *charge.PriceBook, source meter.Name) string {
+// A rateKey is equal for PriceBooks that price a source alike.
+type rateKey struct {
+	builtIn     rerating.Rate
+	hasCustom   bool
+	customPrice string
+	perMonth    bool
+}
+
+func rateKeyOf(book *charge.PriceBook, source meter.Name) rateKey {
 	custom, rated := book.Custom.Lookup(source)
-	return fmt.Sprint(rerating.RateOf(*book, source), custom.Price, custom.PerMonth, rated)
+	return rateKey{builtIn: rerating.RateOf(*book, source), hasCustom: rated, customPrice: custom.Price.String(), perMonth: custom.PerMonth}
 }

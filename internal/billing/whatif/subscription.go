@@ -31,7 +31,7 @@ type subscription struct {
 
 	// The day or hour that is being repriced. The same layers apply to all of it.
 	from    time.Time
-	key     string // Identifies the layers and the sources.
+	key     variantKey
 	stored  []storedRange
 	lines   []line
 	custom  []customRange
@@ -78,7 +78,7 @@ func (s *subscription) line(v *version, source meter.Name, currency string) *lin
 // enter prepares for the hours from a time to the next boundary of a layer.
 func (s *subscription) enter(from time.Time) {
 	s.from = from
-	s.key = fmt.Sprint(s.sources, s.stack.Key(from))
+	s.key = variantKey{sources: fmt.Sprint(s.sources), layers: s.stack.Key(from)}
 	s.stored = s.stored[:0]
 	s.lines = s.lines[:0]
 	s.custom = s.custom[:0]
@@ -197,7 +197,10 @@ func (s *subscription) priceHour(acc *charge.Accumulator, start time.Time, at si
 	}
 	if terms := &s.offering.terms[at]; s.offering.repriceFee && terms.Fee != nil {
 		amount, err := terms.Fee.Apply(s.active).Amount(start, start.Add(hour.Length))
-		if err = cmp.Or(err, add(cmp.Or(terms.FeeCurrency, s.feeCurrency), amount)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := add(cmp.Or(terms.FeeCurrency, s.feeCurrency), amount); err != nil {
 			return err
 		}
 	}
@@ -213,6 +216,10 @@ func (s *subscription) priceHour(acc *charge.Accumulator, start time.Time, at si
 func (s *subscription) describe(start time.Time) string {
 	p := s.history[0].Version.properties
 	return fmt.Sprintf("%s/%s at %s", p.Namespace, p.Name, start.Format(time.RFC3339))
+}
+
+func (s *subscription) cannotReprice(start time.Time, err error) error {
+	return fmt.Errorf("cannot reprice %s: %w", s.describe(start), err)
 }
 
 // addTo adds a charge to each sum, or returns money.ErrOverflow. Charges are never negative.

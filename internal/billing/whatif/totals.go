@@ -35,7 +35,10 @@ func (ts totals) add(l *line) error {
 	for at := range sides {
 		t.quantity[at].Add(&t.quantity[at], &l.quantity[at])
 	}
-	return cmp.Or(addTo(l.stored, &t.amount[original]), addTo(l.computed[proposed], &t.amount[proposed]))
+	if err := addTo(l.stored, &t.amount[original]); err != nil {
+		return err
+	}
+	return addTo(l.computed[proposed], &t.amount[proposed])
 }
 
 // keys returns the keys by uid, source, currency and version.

@@ -60,7 +60,10 @@ func Compute(ctx context.Context, s *store.Snapshot, q Request) (Result, error) 
 		return Result{}, err
 	}
 	diff, err := bill.NewDiff(r.before, r.after)
-	return Result{Diff: diff, Warnings: slices.Concat(q.Prices.review(r.books, r.catalog), r.omissions(), r.keptWarning(), warnings)}, err
+	if err != nil {
+		return Result{}, err
+	}
+	return Result{Diff: diff, Warnings: slices.Concat(q.Prices.review(r.books, r.catalog), r.omissions(), r.keptWarning(), warnings)}, nil
 }
 
 // compare sums the period at both prices, with all steps of the settlement if it is a month.
