@@ -46,7 +46,10 @@ func NewClient(config *rest.Config, namespaces []string) (*Client, error) {
 		return nil, err
 	}
 	httpClient, err := rest.HTTPClientFor(config)
-	return &Client{http: httpClient, server: strings.TrimSuffix(server.String(), "/"), namespaces: namespaces}, err
+	if err != nil {
+		return nil, err
+	}
+	return &Client{http: httpClient, server: strings.TrimSuffix(server.String(), "/"), namespaces: namespaces}, nil
 }
 
 // Bill returns a bill as a tree.
@@ -62,7 +65,10 @@ func (c *Client) Groups(ctx context.Context, q report.Query) (Groups, error) {
 		Items []bill.Group      `json:"items"`
 		Names map[string]string `json:"names"`
 	}](ctx, c, Bills, billValues(q))
-	return Groups{Summary: body.Summary, Items: slices.Values(body.Items), Name: func(uid string) string { return body.Names[uid] }}, err
+	if err != nil {
+		return Groups{}, err
+	}
+	return Groups{Summary: body.Summary, Items: slices.Values(body.Items), Name: func(uid string) string { return body.Names[uid] }}, nil
 }
 
 // Diff compares two periods.
@@ -73,17 +79,23 @@ func (c *Client) Diff(ctx context.Context, q report.Comparison) (bill.Diff, erro
 		values.Set("same-days", "true")
 	}
 	body, err := getJSON[diffBody](ctx, c, Bills, values)
+	if err != nil {
+		return bill.Diff{}, err
+	}
 	body.By = q.By
 	body.Diff.Names = body.Names
-	return body.Diff, err
+	return body.Diff, nil
 }
 
 // Explain shows how a Subscription's charges were computed.
 func (c *Client) Explain(ctx context.Context, q explain.Request) (explain.Report, error) {
 	body, err := getJSON[explanationBody](ctx, c, Explanations,
 		url.Values{"subscription": {q.Subscription}, "period": {q.Period.String()}, "meter": {string(q.Meter)}})
+	if err != nil {
+		return explain.Report{}, err
+	}
 	body.Report.Holders = body.Holders
-	return body.Report, err
+	return body.Report, nil
 }
 
 // ExplainAccount shows how a month of c.Account is settled.
@@ -103,11 +115,14 @@ func (c *Client) Statements(ctx context.Context, f statements.Filter) (Statement
 // Impact previews the deletion of Subscriptions.
 func (c *Client) Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error) {
 	body, err := getJSON[impactBody](ctx, c, Impacts, url.Values{"subscription": {strings.Join(subscriptions, ",")}})
+	if err != nil {
+		return inspect.Impact{}, err
+	}
 	impact := body.Impact
 	impact.Total = body.Total
 	impact.OrphanNames = body.OrphanNames
 	impact.Warnings = body.Warnings
-	return impact, err
+	return impact, nil
 }
 
 // Export downloads a month in the FOCUS format.
@@ -135,11 +150,12 @@ func billValues(q report.Query) url.Values {
 		keys[i] = string(key)
 	}
 	values := url.Values{"by": {strings.Join(keys, ",")}, "subscription": {q.Subscription}}
-	if from, to, isRange := strings.Cut(q.Period.String(), " until "); isRange {
+	if name, named := q.Period.Name(); named {
+		values.Set("period", name)
+	} else {
+		from, to := q.Period.Ends()
 		values.Set("from", from)
 		values.Set("to", to)
-	} else {
-		values.Set("period", from)
 	}
 	if q.FinalOnly {
 		values.Set("final-only", "true")

@@ -35,7 +35,8 @@ func read[T any](ctx context.Context, d Database, query func(*store.Snapshot) (T
 	return result, err
 }
 
-// accountsOmitted is the warning for a Scope with NoAccounts. The page looks for its start.
+// accountsOmitted is the warning for a Scope with NoAccounts. The page recognizes it by its
+// first words, and must do so across releases, so keep them.
 const accountsOmitted = "BillingAccounts are left out: their statements, pooled monthly terms, discounts, shortfalls and prepaid credits " +
 	"need the permission to get all billingaccounts.finops.stakater.com"
 
@@ -106,9 +107,7 @@ func (d Database) Statements(ctx context.Context, f statements.Filter) (Statemen
 		if err != nil {
 			return list, err
 		}
-		if !last.IsZero() {
-			list.LastClosed = statement.Optional(last.String())
-		}
+		list.LastClosed = statement.Optional(last.String())
 		list.Statements, err = statements.List(ctx, s, f)
 		return list, err
 	})

@@ -47,9 +47,12 @@ func parseMargin(p *parameters) responder {
 			meters.add(r.Items[i].Keys[bill.ByMeter])
 		}
 		described, err := meters.describe(ctx, from)
+		if err != nil {
+			return nil, err
+		}
 		return struct {
 			margin.Report
 			meterDescriptions
-		}{r, described}, err
+		}{r, described}, nil
 	})
 }

@@ -30,12 +30,15 @@ func (s meterSet) describe(ctx context.Context, from Database) (d meterDescripti
 		return d, nil
 	}
 	catalog, err := from.customMeters(ctx)
+	if err != nil {
+		return d, err
+	}
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		if m, known := catalog[name]; known {
 			d.CustomMeters = append(d.CustomMeters, m)
 		}
 	}
-	return d, err
+	return d, nil
 }
 
 func (d Database) customMeters(ctx context.Context) (meter.Catalog, error) {

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -63,7 +62,10 @@ func parseBill(p *parameters) responder {
 				meters.add(item.Keys[bill.ByMeter])
 			}
 			described, err := meters.describe(ctx, from)
-			return diffBody{Diff: d, meterDescriptions: described, Names: d.Names}, err
+			if err != nil {
+				return nil, err
+			}
+			return diffBody{Diff: d, meterDescriptions: described, Names: d.Names}, nil
 		})
 	}
 	if !p.ofAccount { // Resolving it would tell whether another customer has that Subscription.
@@ -71,7 +73,8 @@ func parseBill(p *parameters) responder {
 	}
 	q.FinalOnly = p.isTrue("final-only")
 	q.Forecast = p.isTrue("forecast")
-	if n := optional(p, "months", 0, parseCount); p.values.Has("months") {
+	n := optional(p, "months", 0, parseCount)
+	if p.values.Has("months") {
 		var err error
 		q, err = q.Trend(n)
 		p.check("months", err)
@@ -118,12 +121,14 @@ func writeGroups(ctx context.Context, from Database, w io.Writer, groups Groups)
 		return err
 	}
 	described, err := meters.describe(ctx, from)
-	if len(described.CustomMeters) > 0 {
-		fmt.Fprint(out, `,"customMeters":`)
-		err = errors.Join(err, encoder.Encode(described.CustomMeters))
-	}
 	if err != nil {
 		return err
+	}
+	if len(described.CustomMeters) > 0 {
+		fmt.Fprint(out, `,"customMeters":`)
+		if err := encoder.Encode(described.CustomMeters); err != nil {
+			return err
+		}
 	}
 	fmt.Fprintln(out, "}")
 	return out.Flush()
@@ -149,7 +154,10 @@ func parseExplanation(p *parameters) responder {
 		}
 		meters.add(string(q.Meter))
 		described, err := meters.describe(ctx, from)
-		return explanationBody{Report: r, meterDescriptions: described, Holders: r.Holders}, err
+		if err != nil {
+			return nil, err
+		}
+		return explanationBody{Report: r, meterDescriptions: described, Holders: r.Holders}, nil
 	})
 }
 
@@ -165,7 +173,10 @@ func parseAccountExplanation(p *parameters) responder {
 			meters.add(a.Steps[i].Meter)
 		}
 		described, err := meters.describe(ctx, from)
-		return accountBody{Account: a, meterDescriptions: described}, err
+		if err != nil {
+			return nil, err
+		}
+		return accountBody{Account: a, meterDescriptions: described}, nil
 	})
 }
 
@@ -173,7 +184,10 @@ func parseImpact(p *parameters) responder {
 	subscriptions := required(p, "subscription", parseSubscriptions)
 	return respondJSON(func(ctx context.Context, from Database) (any, error) {
 		i, err := from.Impact(ctx, subscriptions)
-		return impactBody{Impact: i, Total: i.Total, OrphanNames: append([]string{}, i.OrphanNames...), Warnings: append([]string{}, i.Warnings...)}, err
+		if err != nil {
+			return nil, err
+		}
+		return impactBody{Impact: i, Total: i.Total, OrphanNames: append([]string{}, i.OrphanNames...), Warnings: append([]string{}, i.Warnings...)}, nil
 	})
 }
 

@@ -70,7 +70,7 @@ func (r Route) URL(values url.Values) string {
 	if len(r.Namespaces) > 1 {
 		query.Set("namespace", strings.Join(r.Namespaces[1:], ","))
 	}
-	u.Path = u.Path + "/" + string(r.Resource)
+	u.Path += "/" + string(r.Resource)
 	u.RawQuery = query.Encode()
 	return u.String()
 }
@@ -91,7 +91,8 @@ func parseRoute(r *http.Request) (Route, *parameters, error) {
 		route.Account = parts[1]
 		resource = parts[2]
 	}
-	if route.Resource = Resource(resource); !valid || Kinds[route.Resource] == "" {
+	route.Resource = Resource(resource)
+	if !valid || Kinds[route.Resource] == "" {
 		return Route{}, nil, Errorf(http.StatusNotFound, "unknown path: use %s[/namespaces/NAME]/RESOURCE with one of %v, or %[1]s/%[3]s/NAME/RESOURCE with one of %[4]v",
 			Prefix, slices.Sorted(maps.Keys(Kinds)), AccountsResource, slices.Sorted(maps.Keys(accountParsers)))
 	}
@@ -102,10 +103,12 @@ func parseRoute(r *http.Request) (Route, *parameters, error) {
 		return Route{}, nil, Errorf(http.StatusMethodNotAllowed, "the billing API is read-only: use GET")
 	}
 	p := newParameters(r.URL.RawQuery)
-	if p.ofAccount = route.Account != ""; p.ofAccount || !route.Resource.Namespaced() {
+	p.ofAccount = route.Account != ""
+	if p.ofAccount || !route.Resource.Namespaced() {
 		return route, p, nil
 	}
-	if names := optional(p, "namespace", nil, parseNamespaces); route.Namespaces == nil {
+	names := optional(p, "namespace", nil, parseNamespaces)
+	if route.Namespaces == nil {
 		route.filter = names
 	} else {
 		route.Namespaces = append(route.Namespaces, names...)

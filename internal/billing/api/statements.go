@@ -35,7 +35,10 @@ func parseStatements(p *parameters) responder {
 			}
 		}
 		described, err := meters.describe(ctx, from)
-		return statementsBody{StatementList: list, meterDescriptions: described}, err
+		if err != nil {
+			return nil, err
+		}
+		return statementsBody{StatementList: list, meterDescriptions: described}, nil
 	})
 }
 

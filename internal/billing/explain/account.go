@@ -3,7 +3,6 @@ package explain
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -69,18 +68,28 @@ func BuildAccount(ctx context.Context, s *store.Snapshot, name string, period bi
 	}
 	a := Account{Period: period.Period(), Name: name, UID: settled.Account.UID, Estimated: !settled.Closed, Billed: billed.Total, Steps: []Step{}}
 	terms, err := termsOf(settled, "")
+	if err != nil {
+		return Account{}, err
+	}
 	a.Terms = append([]MonthlyTerms{}, terms...)
 	all := steps{}
-	err = errors.Join(err, all.addLines(settled), all.addTerms(&settled.Account, period))
+	if err := all.addLines(settled); err != nil {
+		return Account{}, err
+	}
+	if err := all.addTerms(&settled.Account, period); err != nil {
+		return Account{}, err
+	}
 	for _, step := range all.sorted(&settled.Account) {
 		if step.Minimum != nil && step.Amount == 0 && a.Total[step.Currency] < *step.Minimum {
 			continue // The minimum is not due for this month.
 		}
-		err = errors.Join(err, a.Total.Add(step.Currency, step.Amount))
+		if err := a.Total.Add(step.Currency, step.Amount); err != nil {
+			return Account{}, err
+		}
 		step.Subtotal = a.Total[step.Currency]
 		a.Steps = append(a.Steps, *step)
 	}
-	return a, err
+	return a, nil
 }
 
 type stepKey struct {
@@ -99,26 +108,33 @@ func (all steps) get(key stepKey) *Step {
 }
 
 // addLines adds up the lines, and the bases of the discounts.
-func (all steps) addLines(settled month.Breakdown) (err error) {
-	add := func(to *bill.Micros, l settlement.Line) {
+func (all steps) addLines(settled month.Breakdown) error {
+	add := func(to *bill.Micros, l settlement.Line) error {
 		sum := bill.Sums{l.Currency: *to}
-		err = errors.Join(err, sum.Add(l.Currency, bill.Micros(l.Amount)))
+		if err := sum.Add(l.Currency, bill.Micros(l.Amount)); err != nil {
+			return err
+		}
 		*to = sum[l.Currency]
+		return nil
 	}
 	for _, l := range settled.Lines {
 		key := stepKey{kind: l.Kind, termID: l.TermID, currency: l.Currency}
 		if !l.Kind.PerAccount() {
 			key.source = l.Meter
 		}
-		add(&all.get(key).Amount, l)
+		if err := add(&all.get(key).Amount, l); err != nil {
+			return err
+		}
 		if d := settled.Account.Discount(l.Meter); d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
 			step := all.get(stepKey{kind: bill.KindDiscount, termID: d.ID, currency: l.Currency})
 			step.Percent = d.Percent.String()
 			step.Base = cmp.Or(step.Base, new(bill.Micros))
-			add(step.Base, l)
+			if err := add(step.Base, l); err != nil {
+				return err
+			}
 		}
 	}
-	return err
+	return nil
 }
 
 // addTerms describes the minimum and the prepaid credits, including those without a line.
@@ -134,8 +150,11 @@ func (all steps) addTerms(account *contract.Account, month bill.Month) error {
 		return nil
 	}
 	least, err := account.Minimum.Micros()
+	if err != nil {
+		return err
+	}
 	all.get(stepKey{kind: bill.KindShortfall, currency: account.Minimum.Currency}).Minimum = new(bill.Micros(least))
-	return err
+	return nil
 }
 
 // sorted has the prepaid credits in the order in which they are drawn.

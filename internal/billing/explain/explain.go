@@ -41,7 +41,7 @@ var incompleteReasons = map[audit.Kind]IncompleteHours{
 	audit.MeterDoubtful:     {Reason: "Partial", Message: "a part of the usage may be missing"},
 }
 
-// Build returns the report. Its errors include those of Snapshot.Resolve, and a
+// Build returns the report. Its errors include those of [store.Snapshot.Resolve], and a
 // *bill.RefusalError if retention has dropped the data that it needs.
 func Build(ctx context.Context, s *store.Snapshot, q Request) (Report, error) {
 	match, err := s.Resolve(ctx, q.Subscription)
@@ -57,10 +57,10 @@ func Build(ctx context.Context, s *store.Snapshot, q Request) (Report, error) {
 	}
 	x, err := audit.BuildExplanation(ctx, s.Tx, postgres.Scope{ClusterID: s.ClusterID, Aggregation: s.Aggregation},
 		audit.ExplainRequest{Subscription: match.UID, Period: period, Source: q.Meter})
-	if err == nil {
-		err = requireUsage(ctx, s, q.Period, x.Charges)
-	}
 	if err != nil {
+		return Report{}, err
+	}
+	if err := requireUsage(ctx, s, q.Period, x.Charges); err != nil {
 		return Report{}, err
 	}
 	r := Report{
@@ -107,8 +107,11 @@ func requireUsage(ctx context.Context, s *store.Snapshot, p bill.Period, charges
 			dropped = append(dropped, c.Custom.Meter.Name)
 		}
 	}
-	if err := s.RequireSeries(ctx, p, dropped); err != nil || !slices.ContainsFunc(charges, func(c audit.ExplainedCharge) bool { return c.Usage != nil }) {
+	if err := s.RequireSeries(ctx, p, dropped); err != nil {
 		return err
+	}
+	if !slices.ContainsFunc(charges, func(c audit.ExplainedCharge) bool { return c.Usage != nil }) {
+		return nil
 	}
 	return s.RequireAllocations(ctx, p)
 }
@@ -131,14 +134,24 @@ func (r *Report) addCharge(explained audit.ExplainedCharge) error {
 	}
 	amounts := charge.Row{Amount: row.Amount, Currency: cmp.Or(row.Currency, bill.UnknownCurrency), Details: explained.Details}
 	err := amounts.EachCurrency(func(currency string, amount money.Micros) error { return c.Amount.Add(currency, bill.Micros(amount)) })
+	if err != nil {
+		return err
+	}
 	sums := r.Meters[c.Meter]
-	err = cmp.Or(err, sums.AddAll(c.Amount), r.Total.AddAll(c.Amount))
-	if !c.Final {
-		err = cmp.Or(err, r.Provisional.AddAll(c.Amount))
+	if err := sums.AddAll(c.Amount); err != nil {
+		return err
 	}
 	r.Meters[c.Meter] = sums
+	if err := r.Total.AddAll(c.Amount); err != nil {
+		return err
+	}
+	if !c.Final {
+		if err := r.Provisional.AddAll(c.Amount); err != nil {
+			return err
+		}
+	}
 	r.Charges = append(r.Charges, c)
-	return err
+	return nil
 }
 
 func (r *Report) addIncompleteHours(ctx context.Context, s *store.Snapshot, selected meter.Name) error {

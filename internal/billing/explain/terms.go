@@ -3,7 +3,6 @@ package explain
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/month"
@@ -62,12 +61,15 @@ func (r *Report) addTerms(ctx context.Context, s *store.Snapshot, selected meter
 	}
 	settled.Pools = slices.DeleteFunc(settled.Pools, func(p settlement.Pool) bool { return selected != "" && !selected.Covers(p.Meter) })
 	r.Terms, err = termsOf(settled, r.UID)
+	if err != nil {
+		return err
+	}
 	r.TermsEstimated = len(r.Terms) > 0 && !settled.Closed
-	return err
+	return nil
 }
 
 // termsOf describes the pools, with the share of a Subscription unless uid is empty.
-func termsOf(settled month.Breakdown, uid string) (all []MonthlyTerms, err error) {
+func termsOf(settled month.Breakdown, uid string) ([]MonthlyTerms, error) {
 	type source struct {
 		uid, currency string
 		meter         meter.Name
@@ -83,11 +85,14 @@ func termsOf(settled month.Breakdown, uid string) (all []MonthlyTerms, err error
 		} else if l.Kind != bill.KindCharge && l.Kind != bill.KindRerate {
 			continue
 		}
-		sum, overflow := money.Sum(sums[key], l.Amount)
+		sum, err := money.Sum(sums[key], l.Amount)
+		if err != nil {
+			return nil, err
+		}
 		sums[key] = sum
 		versions[l.UID] = max(versions[l.UID], l.VersionID)
-		err = errors.Join(err, overflow)
 	}
+	var all []MonthlyTerms
 	for _, p := range settled.Pools {
 		v := settled.Versions[versions[cmp.Or(uid, p.UIDs[0])]]
 		t := MonthlyTerms{Meter: string(p.Meter.Meter()), Class: p.Meter.Class(), Currency: p.Currency, Offering: v.Offering}
@@ -103,7 +108,8 @@ func termsOf(settled month.Breakdown, uid string) (all []MonthlyTerms, err error
 		for _, member := range p.UIDs {
 			t.Pool.Difference += bill.Micros(added[source{member, p.Currency, p.Meter}]) // The settlement computed this sum.
 		}
-		if own := (source{uid, p.Currency, p.Meter}); uid != "" {
+		if uid != "" {
+			own := source{uid, p.Currency, p.Meter}
 			t.Own = &Share{Charged: bill.Micros(charged[own]), Difference: bill.Micros(added[own])}
 		}
 		all = append(all, t)
@@ -112,5 +118,5 @@ func termsOf(settled month.Breakdown, uid string) (all []MonthlyTerms, err error
 		return cmp.Or(cmp.Compare(a.Source(), b.Source()), cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Offering, b.Offering),
 			cmp.Compare(cmp.Or(a.Pool, &Pool{}).Subscription, cmp.Or(b.Pool, &Pool{}).Subscription))
 	})
-	return all, err
+	return all, nil
 }

@@ -68,7 +68,7 @@ func (s *selection) readAccounts(ctx context.Context, snap *store.Snapshot, peri
 		return err
 	}
 	for i, uid := range s.hours.UIDs {
-		for m := bill.MonthOf(s.hours.First[i]); !m.Start().After(s.hours.Last[i]); m = m.Next() {
+		for m := bill.MonthOf(s.hours.First[i]); m <= bill.MonthOf(s.hours.Last[i]); m = m.Next() {
 			months = append(months, adjustedMonth{UID: uid, Period: m})
 		}
 	}
@@ -122,8 +122,7 @@ func (b *billingAccounts) add(ctx context.Context, loader *month.Loader, months 
 	terms := map[monthOf]*contract.Account{} // By the uid of the account.
 	for _, m := range months {
 		key := monthOf{m.UID, m.Period}
-		concerned := m.Period
-		addressee, err := loader.Addressee(ctx, m.UID, concerned, billed)
+		addressee, err := loader.Addressee(ctx, m.UID, m.Period, billed)
 		if err != nil {
 			return err
 		}
@@ -131,7 +130,7 @@ func (b *billingAccounts) add(ctx context.Context, loader *month.Loader, months 
 			continue
 		}
 		b.addressees[key] = b.byUID[addressee.UID]
-		record, err := loader.Record(ctx, concerned)
+		record, err := loader.Record(ctx, m.Period)
 		if err != nil {
 			return err
 		}

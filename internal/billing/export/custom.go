@@ -34,9 +34,13 @@ func readCustomTerms(ctx context.Context, snap *store.Snapshot) (t customTerms, 
 		t.units[u.Name] = append(t.units[u.Name], *u)
 		return nil
 	})
-	if err == nil && len(t.units) > 0 {
-		t.books, err = postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
+	if err != nil {
+		return customTerms{}, err
 	}
+	if len(t.units) == 0 {
+		return t, nil
+	}
+	t.books, err = postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
 	return t, err
 }
 

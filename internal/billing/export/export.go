@@ -130,7 +130,7 @@ func (f *File) write(ctx context.Context, snap *store.Snapshot, selected *select
 	if err != nil {
 		return err
 	}
-	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month.Start())
+	dataset := focus.NewDataset(snap.ClusterID, selected.issuer, q.Month)
 	lines := newLedger(selected, ofAccounts.lines)
 	encode := func(r *resource) error {
 		entries, err := r.entries(selected, q.Granularity, lines)

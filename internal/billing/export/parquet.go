@@ -104,10 +104,16 @@ func parquetValue(t focus.Type, text string) (parquet.Value, error) {
 	switch t {
 	case focus.Decimal:
 		unscaled, err := decimal128(text)
-		return parquet.FixedLenByteArrayValue(unscaled), err
+		if err != nil {
+			return parquet.Value{}, err
+		}
+		return parquet.FixedLenByteArrayValue(unscaled), nil
 	case focus.Timestamp:
 		at, err := time.Parse(time.RFC3339, text)
-		return parquet.Int64Value(at.UnixMicro()), err
+		if err != nil {
+			return parquet.Value{}, err
+		}
+		return parquet.Int64Value(at.UnixMicro()), nil
 	case focus.String:
 	}
 	return parquet.ByteArrayValue([]byte(text)), nil

@@ -61,27 +61,39 @@ func selectMonth(ctx context.Context, snap *store.Snapshot, month bill.Month, ac
 	if err != nil {
 		return nil, err
 	}
-	s := &selection{closed: month <= last, namespaceUIDs: map[string]string{}, accounts: map[int64]account{}, numbers: map[account]string{}}
-	s.scoped = !snap.Scope.All()
+	s := &selection{
+		closed: month <= last, scoped: !snap.Scope.All(),
+		namespaceUIDs: map[string]string{}, accounts: map[int64]account{}, numbers: map[account]string{},
+	}
+	if err := s.load(ctx, snap, month, accountUID); err != nil {
+		return nil, fmt.Errorf("cannot read what %s bills: %w", month, err)
+	}
+	earliest := slices.MinFunc(append([]time.Time{month.Start()}, s.hours.First...), time.Time.Compare)
+	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.End()})
+}
+
+// load reads what the month bills, and the terms that describe its rows.
+func (s *selection) load(ctx context.Context, snap *store.Snapshot, month bill.Month, accountUID string) error {
+	var err error
 	if s.closed {
 		err = s.readClosed(ctx, snap, month, accountUID)
 	} else {
 		err = s.readOpen(ctx, snap, month)
 	}
-	if err == nil && (s.closed || !s.scoped) {
-		err = s.readAccounts(ctx, snap, month, accountUID)
-	}
-	if err == nil {
-		s.bases, err = readBases(ctx, snap)
-	}
-	if err == nil {
-		s.custom, err = readCustomTerms(ctx, snap)
-	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot read what %s bills: %w", month, err)
+		return err
 	}
-	earliest := slices.MinFunc(append([]time.Time{month.Start()}, s.hours.First...), time.Time.Compare)
-	return s, snap.RequireRetained(ctx, bill.Period{From: earliest.UTC(), To: month.End()})
+	if s.closed || !s.scoped {
+		if err := s.readAccounts(ctx, snap, month, accountUID); err != nil {
+			return err
+		}
+	}
+	s.bases, err = readBases(ctx, snap)
+	if err != nil {
+		return err
+	}
+	s.custom, err = readCustomTerms(ctx, snap)
+	return err
 }
 
 func readBases(ctx context.Context, snap *store.Snapshot) (map[sku]pricing.Basis, error) {

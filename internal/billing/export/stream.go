@@ -1,7 +1,6 @@
 package export
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -83,10 +82,15 @@ func readAccountRecords(ctx context.Context, snap *store.Snapshot, month bill.Mo
 	args := monthArgs(snap, month)
 	args["serials"] = slices.Collect(maps.Keys(s.accounts))
 	records, err := postgres.All[string](ctx, snap.Tx, postgres.NewQuery("", sqlFile("account_records"), args))
-	for _, text := range records {
-		err = cmp.Or(err, r.addRecord([]byte(text)))
+	if err != nil {
+		return nil, err
 	}
-	return r, err
+	for _, text := range records {
+		if err := r.addRecord([]byte(text)); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
 }
 
 // A resourceRow is a row of resources.sql: either a sum of charges, or a JSON record with
@@ -114,11 +118,12 @@ func (s *resourceRow) addTo(r *resource, custom customTerms) error {
 	if !ok {
 		return fmt.Errorf("invalid quantity %q", s.QuantityDigits)
 	}
-	if s.Used, ok = new(big.Int).SetString(s.UsedDigits, 10); !ok {
+	s.Used, ok = new(big.Int).SetString(s.UsedDigits, 10)
+	if !ok {
 		return fmt.Errorf("invalid usage %q", s.UsedDigits)
 	}
 	s.Unit = ""
-	s.Block = (focus.Block{})
+	s.Block = focus.Block{}
 	if s.ExactPrice != "" {
 		if err := custom.price(s); err != nil {
 			return err

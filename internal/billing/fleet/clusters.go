@@ -63,11 +63,11 @@ func (h Hub) read(ctx context.Context, read func(pgx.Tx) error) error {
 
 func readClusters(ctx context.Context, tx pgx.Tx) ([]Cluster, error) {
 	servers, err := postgres.All[server](ctx, tx, postgres.NewQuery("", "SELECT name, schema_version FROM finops_hub.servers ORDER BY name"))
-	if isUndefined(err) || err == nil && len(servers) == 0 {
-		return nil, errors.New(`the database is not a hub, or has no servers: check POSTGRES_CONNECTION_STRING, or run "kubectl finops fleet add"`)
-	}
-	if err != nil {
+	if err != nil && !isUndefined(err) {
 		return nil, fmt.Errorf("cannot list the hub's servers: %w", err)
+	}
+	if len(servers) == 0 {
+		return nil, errors.New(`the database is not a hub, or has no servers: check POSTGRES_CONNECTION_STRING, or run "kubectl finops fleet add"`)
 	}
 	clusters := []Cluster{}
 	uses := map[string]int{}
@@ -128,15 +128,18 @@ func choose(ctx context.Context, tx pgx.Tx, all []Cluster, names []string) ([]Cl
 		if a.Identity == "" || b.Identity == "" {
 			return a.ID == b.ID
 		}
-		return a.Identity == b.Identity || related[[2]Cluster{a, b}]
+		return a.Identity == b.Identity || related[clusterPair{a, b}]
 	})
 }
 
+type clusterPair struct{ earlier, later Cluster }
+
 // shareSubscriptions returns the pairs of clusters, in their given order, that have the
 // same ID and a Subscription in common.
-func shareSubscriptions(ctx context.Context, tx pgx.Tx, clusters []Cluster) (map[[2]Cluster]bool, error) {
-	related := map[[2]Cluster]bool{}
-	holders := map[[2]string]Cluster{}
+func shareSubscriptions(ctx context.Context, tx pgx.Tx, clusters []Cluster) (map[clusterPair]bool, error) {
+	related := map[clusterPair]bool{}
+	type subscriptionKey struct{ clusterID, uid string }
+	holders := map[subscriptionKey]Cluster{}
 	for _, c := range clusters {
 		if !slices.ContainsFunc(clusters, func(other Cluster) bool { return other.ID == c.ID && other != c }) {
 			continue
@@ -146,10 +149,11 @@ func shareSubscriptions(ctx context.Context, tx pgx.Tx, clusters []Cluster) (map
 			return nil, fmt.Errorf("cannot read server %q: %w", c.Server, withDetail(err))
 		}
 		for _, uid := range uids {
-			if earlier, found := holders[[2]string{c.ID, uid}]; found {
-				related[[2]Cluster{earlier, c}] = true
+			key := subscriptionKey{c.ID, uid}
+			if earlier, found := holders[key]; found {
+				related[clusterPair{earlier, c}] = true
 			}
-			holders[[2]string{c.ID, uid}] = c
+			holders[key] = c
 		}
 	}
 	return related, nil

@@ -84,12 +84,16 @@ func (h Hub) Remove(ctx context.Context, name string) error {
 	s := server{Name: name}
 	err := pgx.BeginFunc(ctx, h.Pool, func(tx pgx.Tx) error {
 		deleted, err := tx.Exec(ctx, "DELETE FROM finops_hub.servers WHERE name = $1", name)
-		if isUndefined(err) || err == nil && deleted.RowsAffected() == 0 {
+		if isUndefined(err) {
 			return store.ErrNotFound
 		}
-		if err == nil {
-			_, err = tx.Exec(ctx, s.dropTablesSQL()+"; DROP SCHEMA IF EXISTS "+s.schema())
+		if err != nil {
+			return err
 		}
+		if deleted.RowsAffected() == 0 {
+			return store.ErrNotFound
+		}
+		_, err = tx.Exec(ctx, s.dropTablesSQL()+"; DROP SCHEMA IF EXISTS "+s.schema())
 		return err
 	})
 	if err != nil {

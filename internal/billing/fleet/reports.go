@@ -70,13 +70,19 @@ func (s session) withAccount(ctx context.Context) (clusters []Cluster, err error
 		if errors.Is(err, store.ErrNotFound) {
 			return nil
 		}
+		if err != nil {
+			return err
+		}
 		clusters = append(clusters, c)
-		return err
+		return nil
 	})
-	if err == nil && len(clusters) == 0 {
-		err = store.AccountNotFound(s.account)
+	if err != nil {
+		return nil, err
 	}
-	return clusters, err
+	if len(clusters) == 0 {
+		return nil, store.AccountNotFound(s.account)
+	}
+	return clusters, nil
 }
 
 // checkNamespaces accepts a namespace that any of the clusters has.
@@ -87,8 +93,11 @@ func (s session) checkNamespaces(ctx context.Context, warn func(string)) error {
 	var recorded []string
 	err := s.each(ctx, func(_ Cluster, snapshot *store.Snapshot) error {
 		names, err := snapshot.RecordedNamespaces(ctx)
+		if err != nil {
+			return err
+		}
 		recorded = append(recorded, names...)
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
@@ -99,12 +108,16 @@ func (s session) checkNamespaces(ctx context.Context, warn func(string)) error {
 // each calls read with a snapshot of one cluster after the other. It continues after a
 // refusal, and returns the blockers of all clusters.
 func (s session) each(ctx context.Context, read func(Cluster, *store.Snapshot) error) error {
+	readCluster := func(c Cluster) error {
+		snapshot, err := s.snapshot(ctx, c)
+		if err != nil {
+			return err
+		}
+		return read(c, snapshot)
+	}
 	var blockers []bill.Blocker
 	for _, c := range s.clusters {
-		snapshot, err := s.snapshot(ctx, c)
-		if err == nil {
-			err = read(c, snapshot)
-		}
+		err := readCluster(c)
 		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
 			for _, b := range refusal.Blockers {
 				b.Subject = c.Name + ": " + b.Subject
@@ -141,10 +154,11 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 	if slices.Contains(q.By, bill.ByMonth) { // A month that one cluster has dropped is left out for all.
 		err := s.each(ctx, func(_ Cluster, snapshot *store.Snapshot) error {
 			months, err := report.ReadMonths(ctx, snapshot, q)
-			if err == nil {
-				b.Months = b.Months.Merge(months)
+			if err != nil {
+				return err
 			}
-			return err
+			b.Months = b.Months.Merge(months)
+			return nil
 		})
 		if err != nil {
 			return b, err
@@ -160,7 +174,10 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 		names = append(names, c.Name)
 		return report.Entries(ctx, snapshot, q, b.Months.SkipDropped(func(e bill.Entry, provisional bill.Micros) error {
 			e.Version.Cluster = c.Name
-			return errors.Join(b.Add(e, provisional), b.Items.Add(e))
+			if err := b.Add(e, provisional); err != nil {
+				return err
+			}
+			return b.Items.Add(e)
 		}))
 	})
 	b.Cluster = strings.Join(names, ",")
@@ -196,20 +213,26 @@ func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []s
 				lastClosed = last
 			}
 			own, err := statements.List(ctx, snapshot, f)
-			all = append(all, own...)
 			if errors.Is(err, store.ErrNotFound) { // Another cluster may have the number.
 				return nil
 			}
-			return err
+			if err != nil {
+				return err
+			}
+			all = append(all, own...)
+			return nil
 		})
 	})
-	if err == nil && f.Number != "" && len(all) == 0 {
-		err = fmt.Errorf("statement %q %w", f.Number, store.ErrNotFound)
+	if err != nil {
+		return nil, 0, err
 	}
-	if err == nil {
-		err = refuseSharedNumbers(all)
+	if f.Number != "" && len(all) == 0 {
+		return nil, 0, fmt.Errorf("statement %q %w", f.Number, store.ErrNotFound)
 	}
-	return all, lastClosed, err
+	if err := refuseSharedNumbers(all); err != nil {
+		return nil, 0, err
+	}
+	return all, lastClosed, nil
 }
 
 // refuseSharedNumbers finds a number prefix that spells out the id of another cluster.

@@ -2,7 +2,6 @@ package margin
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -31,7 +30,7 @@ type builder struct {
 	loader   *month.Loader // Nil unless the keys include the account.
 }
 
-// Build computes the report. Its errors include those of [Query.Check] and Snapshot.Entries.
+// Build computes the report. Its errors include those of [Query.Check] and [report.Entries].
 func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (Report, error) {
 	if !snap.Scope.All() || snap.Scope.AccountUID != "" {
 		return Report{}, bill.Invalidf("the margin is that of the whole cluster: select no namespace or account, and group by them instead")
@@ -40,29 +39,50 @@ func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (R
 		return Report{}, err
 	}
 	first, err := postgres.One[time.Time](ctx, snap.Tx, snap.Query("the first record", sqlFile("first_record"), nil))
+	if err != nil {
+		return Report{}, err
+	}
 	b := &builder{table: newTable(q.By), snap: snap, query: q, now: now, first: hour.Of(first)}
 	if first.IsZero() {
 		b.first = q.Period.To
 	}
-	if err == nil {
-		b.uncharged, err = postgres.All[bill.Period](ctx, snap.Tx, snap.Query("the uncharged hours", sqlFile("uncharged"), pgx.NamedArgs{"from": q.Period.From, "to": q.Period.To}))
-	}
-	if err == nil && q.ByCustomer() {
-		if b.versions, err = snap.Versions(ctx, nil); err == nil && slices.Contains(q.By, bill.ByAccount) {
-			b.loader, err = month.NewLoader(ctx, snap, month.Options{})
-		}
-	}
-	for from := q.Period.From; err == nil && from.Before(q.Period.To); from = bill.MonthOf(from).End() {
-		err = b.addMonth(ctx, bill.Period{From: from, To: slices.MinFunc([]time.Time{bill.MonthOf(from).End(), q.Period.To}, time.Time.Compare)})
-	}
+	b.uncharged, err = postgres.All[bill.Period](ctx, snap.Tx, snap.Query("the uncharged hours", sqlFile("uncharged"), pgx.NamedArgs{"from": q.Period.From, "to": q.Period.To}))
 	if err != nil {
 		return Report{}, err
 	}
+	if err := b.readCustomers(ctx); err != nil {
+		return Report{}, err
+	}
+	for _, p := range q.Period.Split(false) {
+		if err := b.addMonth(ctx, p); err != nil {
+			return Report{}, err
+		}
+	}
 	r, err := b.report()
+	if err != nil {
+		return Report{}, err
+	}
 	r.Period = q.Period
 	r.Cluster = snap.ClusterID
 	r.Accrued = q.Accrued
-	return r, err
+	return r, nil
+}
+
+// readCustomers reads the versions and accounts that the keys need to attribute costs.
+func (b *builder) readCustomers(ctx context.Context) error {
+	if !b.query.ByCustomer() {
+		return nil
+	}
+	var err error
+	b.versions, err = b.snap.Versions(ctx, nil)
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(b.query.By, bill.ByAccount) {
+		return nil
+	}
+	b.loader, err = month.NewLoader(ctx, b.snap, month.Options{})
+	return err
 }
 
 // addMonth adds a period within one month.
@@ -70,11 +90,14 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 	month := p.Month()
 	q := report.Query{Period: p, By: slices.DeleteFunc(slices.Clone(b.query.By), func(key bill.Key) bool { return key == bill.ByMonth }), Accrued: b.query.Accrued, Now: b.now}
 	err := report.Entries(ctx, b.snap, q, func(e bill.Entry, provisional bill.Micros) error { return b.addRevenue(month, e, provisional) })
+	if err != nil {
+		return err
+	}
 	if p.From.Before(b.first) {
 		p.From = b.first
 	}
-	if err != nil || !p.From.Before(p.To) {
-		return err
+	if !p.From.Before(p.To) {
+		return nil
 	}
 	costs, hours, err := unbilled.Costs(ctx, b.snap, p, b.now)
 	if err != nil {
@@ -82,7 +105,10 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 	}
 	for owner, amount := range costs {
 		version, err := b.version(ctx, owner.VersionID, month)
-		if err = errors.Join(err, b.addCost(month, owner, version, amount)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := b.addCost(month, owner, version, amount); err != nil {
 			return err
 		}
 	}
@@ -97,6 +123,9 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 		idle[r.Hour] = *r
 		return b.addIdle(month, bill.Entry{Meter: r.Meter, Currency: r.Currency, Amount: r.Amount})
 	})
+	if err != nil {
+		return err
+	}
 	for _, h := range hours {
 		end := h.Start.Add(hour.Length)
 		row, hasIdle := idle[h.Start]
@@ -108,7 +137,7 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 			uncharged: slices.ContainsFunc(b.uncharged, func(p bill.Period) bool { return p.From.Before(end) && p.To.After(h.Start) }),
 		})
 	}
-	return err
+	return nil
 }
 
 // version returns a Subscription's version with its account in a month. It returns nil if the
@@ -120,8 +149,11 @@ func (b *builder) version(ctx context.Context, id int64, month bill.Month) (*bil
 	}
 	v := *stored
 	account, err := b.loader.Addressee(ctx, v.UID, month, month)
+	if err != nil {
+		return nil, err
+	}
 	if account != nil {
 		v.Account = account.Name
 	}
-	return &v, err
+	return &v, nil
 }

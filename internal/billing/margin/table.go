@@ -2,7 +2,6 @@ package margin
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"math/big"
@@ -35,7 +34,7 @@ var gapMessages = map[GapReason]string{
 	OwnPrices:     "OpenCost used its own prices, whose currency it does not report; they are shown in the PriceBook's, and give a margin only if that is USD",
 }
 
-// cloudCurrency is that of OpenCost's own prices, unless it is configured otherwise.
+// cloudCurrency is the currency of OpenCost's own prices, unless it is configured otherwise.
 const cloudCurrency = "USD"
 
 // A table adds up amounts by keys, and records which hours they cover.
@@ -46,7 +45,7 @@ type table struct {
 	provisional bill.Sums
 	prepaid     bill.Sums
 
-	months map[string]*knowledge // By name. "" is the whole period.
+	months map[bill.Month]*knowledge // The zero Month is the whole period.
 	gaps   []Gap
 }
 
@@ -65,7 +64,7 @@ type knowledge struct {
 }
 
 func newTable(keys []bill.Key) *table {
-	return &table{keys: keys, rows: map[string]*row{}, months: map[string]*knowledge{"": {}}, gaps: []Gap{}}
+	return &table{keys: keys, rows: map[string]*row{}, months: map[bill.Month]*knowledge{0: {}}, gaps: []Gap{}}
 }
 
 // add adds an entry to a column of its row and of the total. customer replaces the values
@@ -94,7 +93,10 @@ func (t *table) add(month bill.Month, e bill.Entry, customer string, column func
 			t.rows[id].keys[key] = values[i]
 		}
 	}
-	return errors.Join(column(t.rows[id]).Add(e.Currency, e.Amount), column(&t.total).Add(e.Currency, e.Amount))
+	if err := column(t.rows[id]).Add(e.Currency, e.Amount); err != nil {
+		return err
+	}
+	return column(&t.total).Add(e.Currency, e.Amount)
 }
 
 func (t *table) addRevenue(month bill.Month, e bill.Entry, provisional bill.Micros) error {
@@ -102,7 +104,10 @@ func (t *table) addRevenue(month bill.Month, e bill.Entry, provisional bill.Micr
 	case bill.Payment:
 		return t.prepaid.Add(e.Currency, -e.Amount)
 	case bill.Revenue:
-		return errors.Join(t.provisional.Add(e.Currency, provisional), t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue }))
+		if err := t.provisional.Add(e.Currency, provisional); err != nil {
+			return err
+		}
+		return t.add(month, e, "", func(r *row) *bill.Sums { return &r.revenue })
 	}
 	return fmt.Errorf("cannot count an amount of the unknown kind %q", e.Kind)
 }
@@ -113,11 +118,13 @@ func (t *table) addCost(month bill.Month, owner unbilled.CostOwner, version *bil
 	if owner.Unknown {
 		customer = notAttributed
 	}
-	err := t.add(month, e, customer, func(r *row) *bill.Sums { return &r.cost })
-	if owner.Metered || owner.Unknown {
+	if err := t.add(month, e, customer, func(r *row) *bill.Sums { return &r.cost }); err != nil {
 		return err
 	}
-	return errors.Join(err, t.add(month, e, customer, func(r *row) *bill.Sums { return &r.unbilled }))
+	if owner.Metered || owner.Unknown {
+		return nil
+	}
+	return t.add(month, e, customer, func(r *row) *bill.Sums { return &r.unbilled })
 }
 
 func (t *table) addIdle(month bill.Month, e bill.Entry) error {
@@ -153,11 +160,11 @@ func (k *knowledge) add(h hourState) {
 
 // addHour records what is known about an hour. Call it in their order.
 func (t *table) addHour(h hourState) {
-	month := bill.MonthOf(h.Start).String()
+	month := bill.MonthOf(h.Start)
 	if t.months[month] == nil {
 		t.months[month] = &knowledge{}
 	}
-	t.months[""].add(h)
+	t.months[0].add(h)
 	t.months[month].add(h)
 	for reason, applies := range map[GapReason]bool{
 		NoCost: !h.Stored, PartialCost: h.Stored && !h.Whole, NoIdleCost: !h.hasIdle, NotAttributed: h.Unattributed,
@@ -180,13 +187,19 @@ func (t *table) report() (Report, error) {
 	slices.SortFunc(t.gaps, func(a, b Gap) int { return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Reason, b.Reason)) })
 	r := Report{By: t.keys, Items: make([]Item, 0, len(t.rows)), Provisional: t.provisional, Prepaid: t.prepaid, Gaps: t.gaps}
 	var err error
-	r.Total, err = t.total.figures(*t.months[""])
-	for _, row := range slices.SortedFunc(maps.Values(t.rows), t.compare) {
-		figures, rowErr := row.figures(*cmp.Or(t.months[row.keys[bill.ByMonth]], &knowledge{}))
-		r.Items = append(r.Items, Item{Figures: figures, Keys: row.keys})
-		err = cmp.Or(err, rowErr)
+	r.Total, err = t.total.figures(*t.months[0])
+	if err != nil {
+		return Report{}, err
 	}
-	return r, err
+	for _, row := range slices.SortedFunc(maps.Values(t.rows), t.compare) {
+		month := bill.MonthNamed(row.keys[bill.ByMonth]) // Zero unless the report is by month.
+		figures, err := row.figures(*cmp.Or(t.months[month], &knowledge{}))
+		if err != nil {
+			return Report{}, err
+		}
+		r.Items = append(r.Items, Item{Figures: figures, Keys: row.keys})
+	}
+	return r, nil
 }
 
 // compare puts meters in their usual order, and placeholders last.
@@ -245,13 +258,17 @@ func (r *row) figures(k knowledge) (Figures, error) {
 		return f, nil
 	}
 	margin, err := r.revenue.Minus(r.cost)
-	if err == nil {
-		margin, err = margin.Minus(r.idle)
+	if err != nil {
+		return Figures{}, err
+	}
+	margin, err = margin.Minus(r.idle)
+	if err != nil {
+		return Figures{}, err
 	}
 	f.Margin = &margin
 	if all := bill.Currencies(r.revenue, r.cost, r.idle); len(all) == 1 && r.revenue[all[0]] > 0 {
 		share := big.NewRat(int64(margin[all[0]]), int64(r.revenue[all[0]]))
 		f.Percent = share.Mul(share, big.NewRat(100, 1)).FloatString(1)
 	}
-	return f, err
+	return f, nil
 }

@@ -50,11 +50,10 @@ func footer(s *statement.Statement, page, pages int) row {
 func letterhead(s *statement.Statement) []row {
 	const half = bodyWidth / 2
 	to := cmp.Or(s.BillTo, &statement.BillTo{})
-	issuer := party(column{width: half - 2*gutter}, "From", s.Issuer, s.IssuerDetails.Address, [2]string{"", s.IssuerDetails.Email}, [2]string{"Tax ID: ", s.IssuerDetails.TaxID})
+	issuer := party(column{width: half - 2*gutter}, "From", s.Issuer, s.IssuerDetails.Address, labeledValue{"", s.IssuerDetails.Email}, labeledValue{"Tax ID: ", s.IssuerDetails.TaxID})
 	customer := party(column{x: half, width: half}, "Billed to", s.Customer(), to.Address,
-		[2]string{"Account: ", s.AccountName}, [2]string{"Namespace: ", s.Namespace}, [2]string{"Your reference: ", to.Reference}, [2]string{"Cost center: ", to.CostCenter})
+		labeledValue{"Account: ", s.AccountName}, labeledValue{"Namespace: ", s.Namespace}, labeledValue{"Your reference: ", to.Reference}, labeledValue{"Cost center: ", to.CostCenter})
 
-	month := s.Period
 	issued := "Not issued"
 	if s.ClosedAt != nil {
 		issued = s.ClosedAt.UTC().Format("2 Jan 2006")
@@ -67,7 +66,7 @@ func letterhead(s *statement.Statement) []row {
 	return slices.Concat(
 		rowsOf(body.with(titleStyle, "Statement")), gap(14*pt), rowsOf(issuer, customer), gap(16*pt), rule(hairline), space(2*pt),
 		rowsOf(fact(0, bodyWidth*3/10, "Number", number(s)), fact(bodyWidth*3/10, bodyWidth/5, "Date", issued),
-			fact(half, bodyWidth/5, "Billing period", statement.Dates(month.Start(), month.End())), total),
+			fact(half, bodyWidth/5, "Billing period", statement.Dates(s.Period.Start(), s.Period.End())), total),
 		space(4*pt), rule(hairline), gap(14*pt))
 }
 
@@ -78,15 +77,18 @@ func totalLabel(s *statement.Statement) string {
 	return "Total without tax"
 }
 
+// A labeledValue is printed as its label followed by its value, without a separator.
+type labeledValue struct{ label, value string }
+
 // party returns a name and address, followed by those labeled values that are set.
-func party(c column, role, name string, address []string, values ...[2]string) cell {
+func party(c column, role, name string, address []string, values ...labeledValue) cell {
 	all := []paragraph{{noteStyle, role}, {strongStyle, name}}
 	for _, line := range address {
 		all = append(all, paragraph{textStyle, line})
 	}
 	for _, v := range values {
-		if v[1] != "" {
-			all = append(all, paragraph{textStyle, v[0] + v[1]})
+		if v.value != "" {
+			all = append(all, paragraph{textStyle, v.label + v.value})
 		}
 	}
 	return cell{c, all}

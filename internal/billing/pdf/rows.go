@@ -170,7 +170,7 @@ func paginate(rows []row) (pages [][]row) {
 			used = heightOf(page)
 		}
 		page = append(page, run...)
-		used = used + heightOf(run)
+		used += heightOf(run)
 		rows = rows[n:]
 	}
 	return append(pages, page)

@@ -40,10 +40,13 @@ func (o *options) knownAccounts(ctx context.Context) (names []string) {
 	if o.database && o.fleet == nil {
 		_ = o.read(ctx, func(s *store.Snapshot) error {
 			accounts, err := s.Accounts(ctx)
+			if err != nil {
+				return err
+			}
 			for i := range accounts {
 				names = append(names, accounts[i].Name)
 			}
-			return err
+			return nil
 		})
 		return names
 	}

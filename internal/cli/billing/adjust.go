@@ -79,7 +79,10 @@ func checkAdjustFlags(cmd *cobra.Command) error {
 		if len(flags) > 0 {
 			return fmt.Errorf("--reverse negates the whole adjustment: remove %s", strings.Join(flags, ", "))
 		}
-	} else if flags = slices.DeleteFunc(flags, given); len(flags) > 0 {
+		return nil
+	}
+	flags = slices.DeleteFunc(flags, given)
+	if len(flags) > 0 {
 		return fmt.Errorf("missing %s: a credit or correction needs --subscription, --period, --kind and --amount", strings.Join(flags, ", "))
 	}
 	return nil

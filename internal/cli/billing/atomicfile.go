@@ -15,9 +15,8 @@ import (
 // on any error. An existing file keeps its permissions, and a symbolic link to one is
 // followed. A pipe or device cannot be replaced, so it is written directly.
 func writeFileAtomically(path string, write func(io.Writer) error) error {
-	// Reduced by the umask.
 	target := path
-	mode := fs.FileMode(0o666)
+	mode := fs.FileMode(0o666) // Reduced by the umask.
 	existing, err := os.Stat(path)
 	if err == nil {
 		if !existing.Mode().IsRegular() {
@@ -46,7 +45,10 @@ func writeFileAtomically(path string, write func(io.Writer) error) error {
 	if err := write(file); err != nil {
 		return err
 	}
-	if err := cmp.Or(file.Sync(), file.Close()); err != nil {
+	if err := file.Sync(); err != nil {
+		return cannotWrite(path, err)
+	}
+	if err := file.Close(); err != nil {
 		return cannotWrite(path, err)
 	}
 	if err := os.Rename(temporary, target); err != nil {

@@ -110,19 +110,30 @@ func (o *options) showTree(ctx context.Context, q report.Query) error {
 func (f billFlags) query(given func(flag string) bool, now time.Time) (q report.Query, err error) {
 	q = report.Query{Subscription: f.subscription, FinalOnly: f.finalOnly, Forecast: f.forecast, Accrued: f.accrued, Now: now}
 	q.Period, err = f.parsePeriod(given, now)
-	if err == nil && given("by") {
+	if err != nil {
+		return q, err
+	}
+	if given("by") {
 		q.By, err = bill.ParseKeys(f.by)
+		if err != nil {
+			return q, err
+		}
 	}
-	if err == nil && given("subscription") {
-		_, err = bill.ParseReference(f.subscription)
+	if given("subscription") {
+		if _, err := bill.ParseReference(f.subscription); err != nil {
+			return q, err
+		}
 	}
-	if err == nil && given("months") {
+	if given("months") {
 		q, err = q.Trend(f.months)
+		if err != nil {
+			return q, err
+		}
 	}
-	if err == nil {
-		err = cmp.Or(q.CheckForecast(now), q.CheckAccrued())
+	if err := q.CheckForecast(now); err != nil {
+		return q, err
 	}
-	return q, err
+	return q, q.CheckAccrued()
 }
 
 func (f billFlags) parsePeriod(given func(flag string) bool, now time.Time) (bill.Period, error) {

@@ -125,10 +125,13 @@ func (o *options) warnOfDefaultIssuer(ctx context.Context, q statements.CloseReq
 	}
 	return o.read(ctx, func(snap *store.Snapshot) error {
 		last, err := snap.LastClosed(ctx)
-		if err == nil && last.IsZero() {
+		if err != nil {
+			return err
+		}
+		if last.IsZero() {
 			o.warnf(`this first close has no --issuer, so its statements permanently name the cluster id %q as their issuer; add one, such as --issuer "Platform team"`, snap.ClusterID)
 		}
-		return err
+		return nil
 	})
 }
 

@@ -97,8 +97,10 @@ func (o *options) candidates(ctx context.Context, name string) (values []string,
 	switch name {
 	case "period", "from", "to":
 		values = append(values, bill.LastMonth, bill.ThisMonth)
-		for back := range 12 {
-			values = append(values, bill.MonthOf(bill.MonthOf(o.now()).Start().AddDate(0, -back, 0)).String())
+		month := bill.MonthOf(o.now())
+		for range 12 {
+			values = append(values, month.String())
+			month = month.Previous()
 		}
 	case "meter":
 		for _, meter := range meter.Sources() {

@@ -93,7 +93,8 @@ func (o *options) deliveryCommand(cmd *cobra.Command, run deliveryAction) *cobra
 			return bill.Invalidf("deliveries cover the whole cluster: remove --namespace, and select a statement by its number")
 		}
 		if len(args) > 0 {
-			if f.Number = args[0]; f.Number == "" {
+			f.Number = args[0]
+			if f.Number == "" {
 				return bill.Invalidf(`invalid NUMBER "": use a statement number, such as default-000001`)
 			}
 		}

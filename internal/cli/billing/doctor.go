@@ -31,8 +31,11 @@ func newDoctorCommand(o *options) *cobra.Command {
 					failed = append(failed, c.Name)
 				}
 			}
-			if err := o.print(doctorResult(checks)); err != nil || len(failed) == 0 {
+			if err := o.print(doctorResult(checks)); err != nil {
 				return err
+			}
+			if len(failed) == 0 {
+				return nil
 			}
 			return fmt.Errorf("failed checks: %s", strings.Join(failed, ", "))
 		},

@@ -74,7 +74,8 @@ func parseExplainArgs(args []string, now time.Time) (q explain.Request, err erro
 		return q, err
 	}
 	if len(args) > 2 {
-		if q.Meter = meter.Name(args[2]); !q.Meter.Valid() {
+		q.Meter = meter.Name(args[2])
+		if !q.Meter.Valid() {
 			return q, bill.Invalidf("invalid meter %q: use one of %v, a CustomMeter or METER/CLASS", q.Meter, meter.Sources())
 		}
 	}

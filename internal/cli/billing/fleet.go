@@ -40,18 +40,19 @@ func (f fleetReports) Groups(ctx context.Context, q report.Query) (api.Groups, e
 	return api.Groups{Summary: b.Summary, Items: b.Items.Groups(), Name: b.Items.Name}, nil
 }
 
-func (f fleetReports) Statements(ctx context.Context, filter statements.Filter) (list api.StatementList, err error) {
-	var last bill.Month
-	if list.Statements, last, err = f.Selection.Statements(ctx, filter); !last.IsZero() {
-		list.LastClosed = statement.Optional(last.String())
+func (f fleetReports) Statements(ctx context.Context, filter statements.Filter) (api.StatementList, error) {
+	all, last, err := f.Selection.Statements(ctx, filter)
+	if err != nil {
+		return api.StatementList{}, err
 	}
-	return list, err
+	return api.StatementList{Statements: all, LastClosed: statement.Optional(last.String())}, nil
 }
 
 func (o *options) addFleetFlag(cmd *cobra.Command) {
 	cmd.Flags().Func("fleet", "Read all clusters of the hub in POSTGRES_CONNECTION_STRING, or the listed `CLUSTER[,CLUSTER]`; needs --database", func(list string) error {
 		for name := range strings.SplitSeq(list, ",") {
-			if name = strings.TrimSpace(name); name == "" {
+			name = strings.TrimSpace(name)
+			if name == "" {
 				return bill.Invalidf("name clusters as in --fleet=eu,us, or give no value for all")
 			}
 			o.fleet = append(o.fleet, name)
@@ -67,11 +68,14 @@ func (o *options) sumReports(ctx context.Context, subscriptions ...string) (sumR
 		return o.reports(ctx, subscriptions...)
 	}
 	hub, err := o.hub(ctx)
+	if err != nil {
+		return nil, err
+	}
 	selection := fleet.Selection{Hub: hub, Names: o.fleet, Scope: o.scope(), Account: o.account, Warn: o.warn}
 	if slices.Contains(o.fleet, allClusters) {
 		selection.Names = nil
 	}
-	return fleetReports{selection}, err
+	return fleetReports{selection}, nil
 }
 
 // hub connects to a database that has no billing tables of its own. Run closes the connection.
@@ -97,11 +101,19 @@ func newFleetCommand(o *options) *cobra.Command {
 	}
 	var schema string
 	add := o.hubCommand("add SERVER", "Import the tables of a postgres_fdw server; repeat it after each upgrade", 1, func(ctx context.Context, hub fleet.Hub, args []string) error {
-		return o.confirm(hub.Add(ctx, args[0], schema), "Added server %s.", args[0])
+		if err := hub.Add(ctx, args[0], schema); err != nil {
+			return err
+		}
+		fmt.Fprintf(o.Stderr, "Added server %s.\n", args[0])
+		return nil
 	})
 	add.Flags().StringVar(&schema, "schema", "public", "The `SCHEMA` of the provider's tables on that server")
 	remove := o.hubCommand("remove SERVER", "Leave a server out of all reports", 1, func(ctx context.Context, hub fleet.Hub, args []string) error {
-		return o.confirm(hub.Remove(ctx, args[0]), "Removed server %s.", args[0])
+		if err := hub.Remove(ctx, args[0]); err != nil {
+			return err
+		}
+		fmt.Fprintf(o.Stderr, "Removed server %s.\n", args[0])
+		return nil
 	})
 	list := o.hubCommand("list", "List the clusters of all servers", 0, func(ctx context.Context, hub fleet.Hub, _ []string) error {
 		clusters, err := hub.Clusters(ctx)
@@ -126,14 +138,6 @@ func (o *options) hubCommand(use, short string, args int, run func(context.Conte
 			return run(cmd.Context(), hub, args)
 		},
 	}
-}
-
-// confirm prints a line unless err is set, and returns err.
-func (o *options) confirm(err error, format string, args ...any) error {
-	if err == nil {
-		fmt.Fprintf(o.Stderr, format+"\n", args...)
-	}
-	return err
 }
 
 func clustersResult(clusters []fleet.Cluster) result {

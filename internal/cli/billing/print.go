@@ -51,10 +51,10 @@ func (o *options) print(r result) error {
 	default:
 		r.table(w)
 	}
-	if err == nil {
-		err = w.Flush()
-	}
 	if err != nil {
+		return fmt.Errorf("cannot write the output: %w", err)
+	}
+	if err := w.Flush(); err != nil {
 		return fmt.Errorf("cannot write the output: %w", err)
 	}
 	return nil

@@ -19,7 +19,10 @@ import (
 func (o *options) reports(ctx context.Context, subscriptions ...string) (api.Reports, error) {
 	if o.database {
 		db, err := o.store(ctx)
-		return api.Database{Store: db, Scope: o.scope(), Account: o.account, Cluster: o.cluster, Now: o.now(), Warn: o.warn}, err
+		if err != nil {
+			return nil, err
+		}
+		return api.Database{Store: db, Scope: o.scope(), Account: o.account, Cluster: o.cluster, Now: o.now(), Warn: o.warn}, nil
 	}
 	return o.apiClient(subscriptions...)
 }
@@ -59,10 +62,13 @@ func (o *options) apiClient(subscriptions ...string) (*api.Client, error) {
 func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
 	if o.database {
 		db, err := o.store(ctx)
+		if err != nil {
+			return nil, err
+		}
 		return api.DefaultNamespaces(o.scope().Namespaces, &api.Handler{
 			Store:   func(context.Context) (*store.Store, error) { return db, nil },
 			Cluster: sync.OnceValues(o.cluster), Now: o.now,
-		}), err
+		}), nil
 	}
 	config, err := o.apiConfig()
 	if err != nil {
@@ -73,7 +79,10 @@ func (o *options) apiHandler(ctx context.Context) (http.Handler, error) {
 		return nil, err
 	}
 	scope, err := o.objectScope("")
-	return api.DefaultNamespaces(scope.Namespaces, remote.Proxy()), err
+	if err != nil {
+		return nil, err
+	}
+	return api.DefaultNamespaces(scope.Namespaces, remote.Proxy()), nil
 }
 
 // apiConfig loads the kubeconfig. Without one, client-go would try localhost:8080.

@@ -44,7 +44,8 @@ others are still written.`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var filter statements.Filter
 			if len(args) > 0 {
-				if filter.Number = args[0]; filter.Number == "" || !utf8.ValidString(filter.Number) {
+				filter.Number = args[0]
+				if filter.Number == "" || !utf8.ValidString(filter.Number) {
 					return bill.Invalidf("invalid NUMBER %q: use a statement number, such as default-000001", filter.Number)
 				}
 			}
@@ -73,13 +74,16 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter, 
 		return err
 	}
 	list, err := reports.Statements(ctx, filter)
-	if err == nil && len(list.Statements) == 0 || errors.Is(err, store.ErrNotFound) || apierrors.IsNotFound(err) {
+	if errors.Is(err, store.ErrNotFound) || apierrors.IsNotFound(err) {
 		o.warnOfAccountStatements()
 	}
 	if err != nil {
 		return err
 	}
-	if !filter.Month.IsZero() && filter.Month.String() > string(list.LastClosed) {
+	if len(list.Statements) == 0 {
+		o.warnOfAccountStatements()
+	}
+	if filter.Month > bill.MonthNamed(string(list.LastClosed)) {
 		where := ""
 		if o.fleet != nil {
 			where = " in every cluster"
@@ -135,7 +139,7 @@ func writeStatementList(w io.Writer, all []statement.Statement) {
 func writeStatement(w io.Writer, s *statement.Statement) {
 	header := newTable("Statement:", string(s.Number))
 	to := cmp.Or(s.BillTo, &statement.BillTo{})
-	for _, field := range [][2]string{
+	for _, field := range []struct{ label, value string }{
 		{"Issuer:", s.Issuer},
 		{"Issuer address:", strings.Join(s.IssuerDetails.Address, ", ")},
 		{"Issuer email:", s.IssuerDetails.Email},
@@ -151,8 +155,8 @@ func writeStatement(w io.Writer, s *statement.Statement) {
 		{"Period:", s.Period.String()},
 		{"Closed:", s.ClosedAt.Format(time.RFC3339)},
 	} {
-		if field[1] != "" {
-			header.row(field[0], field[1])
+		if field.value != "" {
+			header.row(field.label, field.value)
 		}
 	}
 	header.write(w)

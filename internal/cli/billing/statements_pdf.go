@@ -64,8 +64,11 @@ func (o *options) writePDFs(all []statement.Statement, to pdfTarget) error {
 	if len(printable) == 0 {
 		return errors.New("no PDF was written: none of the statements can be printed")
 	}
-	if err := o.writePrintable(all, printable, to); err != nil || len(printable) == len(all) {
+	if err := o.writePrintable(all, printable, to); err != nil {
 		return err
+	}
+	if len(printable) == len(all) {
+		return nil
 	}
 	return fmt.Errorf("%d of %d statements have no PDF; the others were written", len(all)-len(printable), len(all))
 }
@@ -84,11 +87,12 @@ func (o *options) writePrintable(all, printable []statement.Statement, to pdfTar
 	default:
 		err = writeFileAtomically(to.file, document)
 	}
-	if err == nil {
-		o.stopProgress()
-		fmt.Fprintf(o.Stderr, "Wrote %s (statements: %d).\n", plugin.Printable(where), len(printable))
+	if err != nil {
+		return err
 	}
-	return err
+	o.stopProgress()
+	fmt.Fprintf(o.Stderr, "Wrote %s (statements: %d).\n", plugin.Printable(where), len(printable))
+	return nil
 }
 
 func writePDFDirectory(dir string, all []statement.Statement) error {

@@ -41,15 +41,18 @@ func (o *options) readTree(ctx context.Context, root string) ([]inspect.Node, er
 	}
 	ref, _ := bill.ParseReference(root) // It is valid or empty.
 	scope, err := o.objectScope(ref.Namespace)
+	if err != nil {
+		return nil, err
+	}
 	var restores store.Restores
-	if err == nil && o.database && ref.UID != "" {
+	if o.database && ref.UID != "" {
 		err = o.read(ctx, func(s *store.Snapshot) (err error) {
 			restores, err = s.Restores(ctx)
 			return err
 		})
-	}
-	if err != nil {
-		return nil, err
+		if err != nil {
+			return nil, err
+		}
 	}
 	return inspect.Tree(ctx, cluster, scope, restores, root)
 }

@@ -76,16 +76,22 @@ func (o *options) verify(ctx context.Context, q verify.Request, subscription str
 			return nil
 		}
 		match, err := s.Resolve(ctx, subscription)
+		if err != nil {
+			return err
+		}
 		o.warnOfReusedName(match.Holders)
 		q.UID = match.UID
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
 	}
 	passed, err := verify.Run(ctx, o.located, q, o.Stdout)
-	if err == nil && !passed {
+	if err != nil {
+		return err
+	}
+	if !passed {
 		return errors.New("the verification failed")
 	}
-	return err
+	return nil
 }

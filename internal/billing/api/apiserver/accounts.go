@@ -47,12 +47,18 @@ func (a *admission) accountScope(ctx context.Context, caller user.Info, name str
 // caller may get all of them.
 func (a *admission) clusterScope(ctx context.Context, caller user.Info, route api.Route) (store.Scope, error) {
 	scope := route.Scope()
-	if err := a.authorize(ctx, caller, route.Resource, metav1.NamespaceAll); err != nil || !scope.All() {
-		return scope, err
+	if err := a.authorize(ctx, caller, route.Resource, metav1.NamespaceAll); err != nil {
+		return store.Scope{}, err
+	}
+	if !scope.All() {
+		return scope, nil
 	}
 	allowed, err := a.mayGetAccount(ctx, caller, "")
+	if err != nil {
+		return store.Scope{}, err
+	}
 	scope.NoAccounts = !allowed
-	return scope, err
+	return scope, nil
 }
 
 // mayGetAccount reviews the access to one BillingAccount or, with "", to all.

@@ -110,8 +110,11 @@ func (a *admission) readable(caller user.Info) func(context.Context, string) (*s
 			return nil, nil
 		}
 		allowed, err := a.mayList(ctx, caller, api.Bills, name)
-		if err != nil || !allowed {
+		if err != nil {
 			return nil, err
+		}
+		if !allowed {
+			return nil, nil
 		}
 		namespace, err := a.namespaces.Get(ctx, name, metav1.GetOptions{})
 		if err != nil {
@@ -133,8 +136,12 @@ func (a *admission) mayList(ctx context.Context, caller user.Info, resource api.
 }
 
 func (a *admission) authorize(ctx context.Context, caller user.Info, resource api.Resource, namespace string) error {
-	if allowed, err := a.mayList(ctx, caller, resource, namespace); allowed || err != nil {
+	allowed, err := a.mayList(ctx, caller, resource, namespace)
+	if err != nil {
 		return err
+	}
+	if allowed {
+		return nil
 	}
 	where := fmt.Sprintf("in the namespace %q", namespace)
 	if namespace == metav1.NamespaceAll {

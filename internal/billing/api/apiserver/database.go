@@ -35,8 +35,11 @@ func (d *database) open(ctx context.Context) (*store.Store, error) {
 	config := d.settings.Database
 	config.Owner.ClusterID = d.settings.ClusterID
 	db, _, err := store.Open(ctx, &config, d.settings.Aggregation)
+	if err != nil {
+		return nil, err
+	}
 	d.store.Store(db)
-	return db, err
+	return db, nil
 }
 
 func (d *database) close(ctx context.Context) {

@@ -1,7 +1,6 @@
 package bill
 
 import (
-	"errors"
 	"maps"
 	"slices"
 )
@@ -75,15 +74,21 @@ func Covered(arranged []Subscription, budgets map[string]Budget) []Subscription 
 // money.ErrOverflow.
 func CheckBudgets(arranged []Subscription, budgets map[string]Budget, actual, forecast map[string]Sums) (map[string]BudgetStatus, error) {
 	covered := Covered(arranged, budgets)
-	actual, actualErr := subtreeSums(covered, actual)
-	forecast, forecastErr := subtreeSums(covered, forecast)
+	actual, err := subtreeSums(covered, actual)
+	if err != nil {
+		return nil, err
+	}
+	forecast, err = subtreeSums(covered, forecast)
+	if err != nil {
+		return nil, err
+	}
 	statuses := make(map[string]BudgetStatus, len(budgets))
 	for _, s := range covered {
 		if budget, has := budgets[s.UID]; has {
 			statuses[s.UID] = budget.Check(actual[s.UID], forecast[s.UID])
 		}
 	}
-	return statuses, errors.Join(actualErr, forecastErr)
+	return statuses, nil
 }
 
 // An Outlook holds the forecast of an Item for the whole month.
@@ -102,14 +107,23 @@ func ItemsWithOutlook(arranged []Subscription, budgets map[string]Budget, actual
 		own[uid] = nil
 	}
 	maps.Copy(own, actual)
-	items, itemsErr := Items(arranged, own)
-	subtrees, sumsErr := subtreeSums(arranged, forecast)
-	statuses, budgetsErr := CheckBudgets(arranged, budgets, spent, forecast)
+	items, err := Items(arranged, own)
+	if err != nil {
+		return nil, err
+	}
+	subtrees, err := subtreeSums(arranged, forecast)
+	if err != nil {
+		return nil, err
+	}
+	statuses, err := CheckBudgets(arranged, budgets, spent, forecast)
+	if err != nil {
+		return nil, err
+	}
 	for i, item := range items {
 		items[i].Outlook = &Outlook{Forecast: forecast[item.UID], SubtreeForecast: subtrees[item.UID]}
 		if status, has := statuses[item.UID]; has {
 			items[i].Budget = &status
 		}
 	}
-	return items, errors.Join(itemsErr, sumsErr, budgetsErr)
+	return items, nil
 }

@@ -74,7 +74,10 @@ func NewDiff(before, after *Grouping) (Diff, error) {
 
 func newChange(before, after Sums) (Change, error) {
 	delta, err := after.Minus(before)
-	return Change{Before: before, After: after, Delta: delta}, err
+	if err != nil {
+		return Change{}, err
+	}
+	return Change{Before: before, After: after, Delta: delta}, nil
 }
 
 // compareBy returns the first non-zero result of compare.

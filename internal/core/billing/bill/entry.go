@@ -65,5 +65,5 @@ func (e Entry) Value(key Key) string {
 	return k.valueOf(e)
 }
 
-// Definition returns that of the entry's kind.
+// Definition returns the definition of the entry's kind.
 func (e Entry) Definition() *KindDefinition { return cmp.Or(e.Kind, KindCharge).Definition() }

@@ -47,30 +47,35 @@ func ParsePeriod(text string, now time.Time) (Period, error) {
 	return Period{}, Invalidf("invalid period %q: use a UTC month (2027-01), day (2027-01-15) or hour (2027-01-15T09), this-month or last-month", text)
 }
 
-// ParseRange is ParsePeriod that also accepts FIRST..LAST, which includes both periods.
+// ParseRange is ParsePeriod that also accepts FIRST..LAST, which includes both periods. For
+// periods in the wrong order, it returns their ends along with the error.
 func ParseRange(text string, now time.Time) (Period, error) {
 	first, last, isRange := strings.Cut(text, "..")
 	from, err := ParsePeriod(first, now)
-	if err != nil || !isRange {
-		return from, err
+	if err != nil {
+		return Period{}, err
+	}
+	if !isRange {
+		return from, nil
 	}
 	to, err := ParsePeriod(last, now)
-	if err == nil && !from.From.Before(to.To) {
-		err = Invalidf("invalid range %q: name the earlier period first, such as 2027-01-10..2027-01-20", text)
+	if err != nil {
+		return Period{}, err
 	}
-	return Period{From: from.From, To: to.To}, err
+	p := Period{From: from.From, To: to.To}
+	if !p.From.Before(p.To) {
+		return p, Invalidf("invalid range %q: name the earlier period first, such as 2027-01-10..2027-01-20", text)
+	}
+	return p, nil
 }
 
 // Range returns the form that ParseRange reads.
 func (p Period) Range() string {
-	first, _, isRange := strings.Cut(p.String(), " until ")
-	switch {
-	case !isRange:
-		return first
-	case len(first) == len(hourLayout):
-		return first + ".." + p.To.UTC().Add(-time.Hour).Format(hourLayout)
+	if name, named := p.Name(); named {
+		return name
 	}
-	return first + ".." + p.To.UTC().Add(-day).Format(time.DateOnly)
+	layout, unit := p.precision()
+	return p.From.UTC().Format(layout) + ".." + p.To.UTC().Add(-unit).Format(layout)
 }
 
 // Split cuts p at the start of each month or, with byDay, of each day.
@@ -137,19 +142,35 @@ func (p Period) LastMonth() Month { return MonthOf(p.To.Add(-time.Nanosecond)) }
 
 // String returns the form that ParsePeriod reads, or both ends of any other range.
 func (p Period) String() string {
-	from := p.From.UTC()
-	to := p.To.UTC()
-	layout := hourLayout
-	unit := time.Hour
-	if from.Truncate(day).Equal(from) && to.Truncate(day).Equal(to) {
-		layout = time.DateOnly
-		unit = day
+	if name, named := p.Name(); named {
+		return name
 	}
+	from, to := p.Ends()
+	return from + " until " + to
+}
+
+// Name returns the form that ParsePeriod reads. It returns false unless p is one month, day or hour.
+func (p Period) Name() (string, bool) {
+	layout, unit := p.precision()
 	switch {
 	case p.IsMonth():
-		return from.Format(monthLayout)
-	case to.Sub(from) == unit:
-		return from.Format(layout)
+		return p.Month().String(), true
+	case p.To.Sub(p.From) == unit:
+		return p.From.UTC().Format(layout), true
 	}
-	return from.Format(layout) + " until " + to.Format(layout)
+	return "", false
+}
+
+// Ends returns the days or hours that start at From and To, in the form that ParsePeriod reads.
+func (p Period) Ends() (from, to string) {
+	layout, _ := p.precision()
+	return p.From.UTC().Format(layout), p.To.UTC().Format(layout)
+}
+
+// precision returns the layout and length of a day if p consists of whole days, or else of an hour.
+func (p Period) precision() (layout string, unit time.Duration) {
+	if p.From.Truncate(day).Equal(p.From) && p.To.Truncate(day).Equal(p.To) {
+		return time.DateOnly, day
+	}
+	return hourLayout, time.Hour
 }

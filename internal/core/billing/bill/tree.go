@@ -100,13 +100,16 @@ type Item struct {
 // uid is a key of own, and their ancestors. It can return money.ErrOverflow.
 func Items(arranged []Subscription, own map[string]Sums) ([]Item, error) {
 	subtrees, err := subtreeSums(arranged, own)
+	if err != nil {
+		return nil, err
+	}
 	items := make([]Item, 0, len(own))
 	for _, s := range arranged {
 		if subtree, listed := subtrees[s.UID]; listed {
 			items = append(items, Item{Subscription: s, Own: own[s.UID], Subtree: subtree})
 		}
 	}
-	return items, err
+	return items, nil
 }
 
 // subtreeSums adds each Subscription's amounts to those of its ancestors. In arranged,

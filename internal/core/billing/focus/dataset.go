@@ -17,15 +17,15 @@ import (
 // of the FinOps Open Cost and Usage Specification (FOCUS).
 type Dataset struct {
 	cluster string
-	month   time.Time
+	month   bill.Month
 	shared  Row
 }
 
-// NewDataset returns the dataset of the UTC month that starts at month.
-func NewDataset(cluster, issuer string, month time.Time) *Dataset {
+// NewDataset returns the dataset of a month.
+func NewDataset(cluster, issuer string, month bill.Month) *Dataset {
 	return &Dataset{cluster: cluster, month: month, shared: Row{
-		fieldBillingStart:       formatTime(month),
-		fieldBillingEnd:         formatTime(month.UTC().AddDate(0, 1, 0)),
+		fieldBillingStart:       formatTime(month.Start()),
+		fieldBillingEnd:         formatTime(month.End()),
 		fieldIssuer:             issuer,
 		fieldServiceCategory:    "Compute",
 		fieldServiceSubcategory: "Containers",
@@ -168,7 +168,7 @@ func (d *Dataset) row(e *Entry) Row {
 	r[fieldTenant] = s.Tenant
 	r[fieldChargeStart] = formatTime(e.Start)
 	r[fieldChargeEnd] = formatTime(e.End)
-	if e.Start.Before(d.month) {
+	if bill.MonthOf(e.Start) < d.month {
 		r[fieldClass] = "Correction"
 	}
 	r[fieldCost] = formatMicros(e.Amount + e.reduction)

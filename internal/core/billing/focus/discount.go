@@ -3,7 +3,6 @@ package focus
 import (
 	"math/big"
 	"slices"
-	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -13,7 +12,7 @@ import (
 
 // A discountKey identifies the amounts of a Subscription that share a discount.
 type discountKey struct {
-	month    time.Time
+	month    bill.Month
 	meter    meter.Name
 	currency string
 	account  *Account
@@ -64,8 +63,7 @@ func (e *Entries) ApplyDiscounts(term func(*Entry) *contract.Discount) {
 }
 
 func (e *Entry) discountKey() discountKey {
-	year, month, _ := e.Start.UTC().Date()
-	return discountKey{time.Date(year, month, 1, 0, 0, 0, 0, time.UTC), e.Meter, e.Currency, e.Account}
+	return discountKey{bill.MonthOf(e.Start), e.Meter, e.Currency, e.Account}
 }
 
 func groupOf[K comparable](groups map[K]*discountGroup, key K, term *contract.Discount) *discountGroup {
@@ -75,7 +73,7 @@ func groupOf[K comparable](groups map[K]*discountGroup, key K, term *contract.Di
 	return groups[key]
 }
 
-// add adds an entry, which is that of a unless it is a charge.
+// add adds an entry, which belongs to the adjustment a unless it is a charge.
 func (g *discountGroup) add(e *Entry, a *Adjustment) {
 	if a != nil && a.Kind == bill.KindDiscount {
 		g.booked = append(g.booked, a)

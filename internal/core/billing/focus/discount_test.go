@@ -55,7 +55,7 @@ func TestApplyDiscounts(t *testing.T) {
 	for name, tc := range cases {
 		tc.entries.ApplyDiscounts(func(*Entry) *contract.Discount { return &contract.Discount{ID: "deal", Percent: decimal.FromInt(10)} })
 		var got []string
-		for r := range NewDataset("prod", "Platform", january.AddDate(0, 1, 0)).Rows(tc.entries) {
+		for r := range NewDataset("prod", "Platform", bill.MonthOf(january).Next()).Rows(tc.entries) {
 			got = append(got, strings.Join([]string{r[fieldCategory], r[fieldUnitPrice], r[fieldContractedPrice], r[fieldPricingUnit], r[fieldCost]}, "|"))
 		}
 		if !slices.Equal(got, tc.want) {

@@ -44,7 +44,7 @@ func TestColumns(t *testing.T) {
 func TestRows(t *testing.T) {
 	january := time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 	february := january.AddDate(0, 1, 0)
-	d := NewDataset("prod", "Platform", february)
+	d := NewDataset("prod", "Platform", bill.MonthOf(february))
 	web := &Subscription{UID: "u1", Name: "web", Namespace: "acme", NamespaceUID: "n1", Offering: "catalogue/web", Tags: Tags(map[string]string{"team": "a&b", "app": "x"})}
 	entry := func(month time.Time, meter meter.Name, amount money.Micros) Entry {
 		return Entry{Subscription: web, Start: month, End: month.AddDate(0, 1, 0), Meter: meter, Currency: "EUR", Amount: amount, Statement: "prod-000007", Line: 3}

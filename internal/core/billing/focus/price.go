@@ -32,10 +32,13 @@ func BlockPrice(stored *big.Rat, monthHours int64) (Block, money.Micros, error) 
 	width := new(big.Rat).SetFrac(big.NewInt(hours), oneUnit)
 	for b := (Block{MonthHours: monthHours}); ; b.Zeros++ {
 		price, err := money.Floor(low)
+		if err != nil {
+			return b, 0, err
+		}
 		rest := new(big.Rat).Sub(low, big.NewRat(int64(price), 1))
 		switch {
-		case err != nil || rest.Sign() == 0:
-			return b, price, err
+		case rest.Sign() == 0:
+			return b, price, nil
 		case price >= significantMicros:
 			price, err = money.Floor(low.Add(low, big.NewRat(1, 2)))
 			return b, price, err

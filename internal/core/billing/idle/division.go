@@ -2,7 +2,6 @@ package idle
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"math/big"
 	"slices"
@@ -66,9 +65,12 @@ func (d *Division) Add(u *Usage) error {
 		d.missing[u.Start.Unix()] = true
 		return nil
 	}
-	cost, costErr := d.scale(h.Cost, to, from, one, one)
+	cost, err := d.scale(h.Cost, to, from, one, one)
+	if err != nil {
+		return err
+	}
 	amount, err := d.scale(h.Cost, to, from, u.Quantity, h.total)
-	if err = errors.Join(costErr, err); err != nil {
+	if err != nil {
 		return err
 	}
 	h.costs[currency] = max(h.costs[currency], cost)

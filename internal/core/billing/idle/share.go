@@ -3,7 +3,6 @@ package idle
 import (
 	"math/big"
 	"strings"
-	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -19,8 +18,11 @@ func ID(month bill.Month) string { return idPrefix + month.String() }
 // MonthOf reverses [ID]. It returns false for any other id.
 func MonthOf(id string) (bill.Month, bool) {
 	name, isIdle := strings.CutPrefix(id, idPrefix)
-	start, err := time.Parse("2006-01", name)
-	return bill.MonthOf(start), isIdle && err == nil
+	if !isIdle {
+		return 0, false
+	}
+	month := bill.MonthNamed(name)
+	return month, !month.IsZero()
 }
 
 // A Pool sums the hours of a month in which a meter's idle cost was shared in one currency.

@@ -152,7 +152,7 @@ func (e entry) covers(hour time.Time) bool {
 	return e.Covered == nil || !hour.Before(e.From) && hour.Before(e.End)
 }
 
-// StackOf returns those of layers, which are oldest first, that cover a Subscription.
+// StackOf returns the layers that cover a Subscription. layers must be oldest first.
 func StackOf(layers []*Layer, uid string) Stack {
 	var s Stack
 	for _, l := range layers {

@@ -194,11 +194,10 @@ func (s *Statement) monthlyPriceNotes(l *Line) (notes []string) {
 			continue
 		}
 		subject := "The unit price"
-		month := l.Period
 		if len(l.Prices) > 1 {
 			subject += " for " + Dates(p.From, p.To)
 		}
-		notes = append(notes, fmt.Sprintf("%s equals %s per month of %.0f hours.", subject, s.price(*price), month.End().Sub(month.Start()).Hours()))
+		notes = append(notes, fmt.Sprintf("%s equals %s per month of %.0f hours.", subject, s.price(*price), l.Period.End().Sub(l.Period.Start()).Hours()))
 	}
 	return notes
 }

@@ -14,7 +14,7 @@ import (
 // The methods here and in describe.go use only the fields that JSON carries, so they give the
 // same text for a statement from the billing API.
 
-// decimals returns those of the minor unit.
+// decimals returns the number of decimal places of the currency's minor unit.
 func (s *Statement) decimals() int {
 	_, fraction, _ := strings.Cut(s.Total, ".")
 	return len(fraction)
