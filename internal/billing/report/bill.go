@@ -203,7 +203,7 @@ func ReadGroupedBill(ctx context.Context, s *store.Snapshot, q Query) (GroupedBi
 	groups := bill.NewGrouping(q.By)
 	summary, _, err := r.summarizeWithCustomers(ctx, groups.Add, groups.AddForecast)
 	if err != nil {
-		return GroupedBill{Summary: summary}, err // A Comparison reports the dropped months first.
+		return GroupedBill{}, err
 	}
 	summary.From = q.Period.From // Dropped months were not read.
 	summary.Closed, err = s.Closed(ctx, q.Period)

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"errors"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -38,10 +37,14 @@ func (c Comparison) Diff(read func(Query) (GroupedBill, error)) (bill.Diff, erro
 	}
 	diff, err := Compare(c.Before, c.After, func(p bill.Period) (GroupedBill, error) {
 		b, err := read(Query{Period: p, By: c.By, Accrued: c.Accrued || c.SameDays, ChargesOnly: c.SameDays, Now: c.Now})
-		for _, month := range b.Months.Dropped() { // A missing month would read as a change.
-			err = errors.Join(err, bill.Refuse(store.DroppedBlocker(month, "charges")))
+		if err != nil {
+			return GroupedBill{}, err
 		}
-		return b, err
+		var blockers []bill.Blocker
+		for _, month := range b.Months.Dropped() { // A missing month would read as a change.
+			blockers = append(blockers, store.DroppedBlocker(month, "charges"))
+		}
+		return b, bill.Refuse(blockers...)
 	})
 	if c.SameDays {
 		diff.Periods = &bill.DiffPeriods{Before: c.Before, After: c.After}
