@@ -11,9 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
-	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 const (
@@ -75,6 +73,42 @@ func CheckCompleteness(ctx context.Context, s Settings, q Request, now time.Time
 // by kind. It only reads and creates no temporary table. Pass a repeatable-read
 // transaction if collectors may be running.
 func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]Finding, error) {
+	c, err := readCompleteness(ctx, db, q)
+	if err != nil {
+		return nil, err
+	}
+	c.checkSubscriptions()
+	c.checkCollection(c.meteredHours())
+	if err := c.checkMeters(ctx, db); err != nil {
+		return nil, err
+	}
+	return c.sortedFindings(), nil
+}
+
+// CompletenessWithoutMeters is Completeness without the findings about custom meters. It
+// also returns the allocation ledger that it read.
+func CompletenessWithoutMeters(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]Finding, AllocationLedger, error) {
+	c, err := readCompleteness(ctx, db, q)
+	if err != nil {
+		return nil, AllocationLedger{}, err
+	}
+	c.checkSubscriptions()
+	c.checkCollection(c.meteredHours())
+	return c.sortedFindings(), newAllocationLedger(c.progress.FirstClusterHour, c.collected), nil
+}
+
+// completeness holds the records that one query reads, and accumulates its findings.
+type completeness struct {
+	CompletenessQuery
+
+	hours         postgres.Hours
+	progress      postgres.CollectorProgress
+	subscriptions []coverage               // Ordered by name and activation.
+	collected     []postgres.CollectedHour // The allocation ledger of all aggregations.
+	findings      []Finding
+}
+
+func readCompleteness(ctx context.Context, db postgres.DB, q CompletenessQuery) (*completeness, error) {
 	c := &completeness{CompletenessQuery: q, hours: q.Request.hours()}
 	c.Grace = cmp.Or(q.Grace, defaultGrace)
 
@@ -87,52 +121,47 @@ func Completeness(ctx context.Context, db postgres.DB, q CompletenessQuery) ([]F
 		return nil, err
 	}
 	c.Now = latest(q.Now, latest(c.progress.CollectedAt, c.progress.ChargedAt))
-	subscriptions, err := loadCoverage(ctx, db, q.ClusterID, c.Request.UID, c.hours, q.KnownFees)
-	if err != nil {
+	if c.subscriptions, err = loadCoverage(ctx, db, q.ClusterID, c.Request.UID, c.hours, q.KnownFees); err != nil {
 		return nil, err
 	}
-	entries, err := postgres.CollectedHours(ctx, db, scope, c.hours)
-	if err != nil {
+	if c.collected, err = postgres.CollectedHours(ctx, db, scope, c.hours); err != nil {
 		return nil, err
 	}
-
-	var metered []postgres.Hours
-	payers := map[meter.Name][]*coverage{}
-	for i, s := range subscriptions {
-		c.checkOverlaps(s, subscriptions[i+1:])
-		if !c.selects(s.UID) {
-			continue
-		}
-		c.checkCharges(s)
-		if s.calculator.Metered() {
-			metered = append(metered, s.activeHours()...)
-		}
-		for _, m := range s.calculator.Custom() {
-			payers[m.Name] = append(payers[m.Name], &subscriptions[i])
-		}
-	}
-	c.checkCollection(entries, union(metered))
-	if err := c.checkMeters(ctx, db, payers); err != nil {
-		return nil, err
-	}
-	slices.SortStableFunc(c.findings, func(a, b Finding) int { return cmp.Compare(a.Kind, b.Kind) })
-	return c.findings, nil
+	return c, nil
 }
 
-// completeness accumulates the findings of one query.
-type completeness struct {
-	CompletenessQuery
+// checkSubscriptions reports overlapping Subscriptions, and charges that are missing or overdue.
+func (c *completeness) checkSubscriptions() {
+	for i, s := range c.subscriptions {
+		c.checkOverlaps(s, c.subscriptions[i+1:])
+		if c.selects(s.UID) {
+			c.checkCharges(s)
+		}
+	}
+}
 
-	hours    postgres.Hours
-	progress postgres.CollectorProgress
-	findings []Finding
+// meteredHours returns the hours in which a selected Subscription pays for a built-in meter.
+func (c *completeness) meteredHours() hourSet {
+	var metered []postgres.Hours
+	for _, s := range c.subscriptions {
+		if c.selects(s.UID) && s.calculator.Metered() {
+			metered = append(metered, s.activeHours()...)
+		}
+	}
+	return union(metered)
+}
+
+func (c *completeness) sortedFindings() []Finding {
+	slices.SortStableFunc(c.findings, func(a, b Finding) int { return cmp.Compare(a.Kind, b.Kind) })
+	return c.findings
 }
 
 func (c *completeness) selects(uid string) bool { return c.Request.UID == "" || c.Request.UID == uid }
 
 // report adds f for each range of hours within the request.
 func (c *completeness) report(f Finding, hours hourSet) {
-	for _, f.Hours = range hours.intersect(between(c.hours.First, c.hours.End)) {
+	for _, within := range hours.intersect(between(c.hours.First, c.hours.End)) {
+		f.Hours = within
 		c.findings = append(c.findings, f)
 	}
 }
@@ -145,61 +174,4 @@ func (c *completeness) due(lastRun time.Time, inputLag time.Duration) time.Time 
 		return c.hours.End
 	}
 	return hour.Of(latest(lastRun, c.Now.Add(-longestInterval)).Add(-c.Grace - inputLag))
-}
-
-// checkCollection reports the hours whose usage is missing. metered holds the hours
-// in which a selected Subscription pays for usage.
-func (c *completeness) checkCollection(entries []postgres.CollectedHour, metered hourSet) {
-	var ledger hourSet // From the first to the last hour that the collector recorded.
-	if !c.progress.FirstHour.IsZero() {
-		ledger = between(c.progress.FirstHour, c.progress.LastHour.Add(hour.Length))
-	}
-	due := c.due(c.progress.CollectedAt, 0)
-
-	var known []postgres.Hours
-	byKind := map[Kind][]postgres.Hours{}
-	for _, e := range entries {
-		h := between(e.Hour, e.Hour.Add(hour.Length))
-		if e.OtherAggregation {
-			// OPENCOST_AGGREGATE was changed. Hours collected under the former value are not missing.
-			known = append(known, h.before(c.progress.FirstHour)...)
-			continue
-		}
-		known = append(known, h...)
-		if kind := classifyHour(e, due); kind != "" {
-			byKind[kind] = append(byKind[kind], h...)
-		}
-	}
-	expected := union(slices.Concat(ledger, metered.before(due)))
-	byKind[HourNotCollected] = append(byKind[HourNotCollected], expected.minus(union(known))...)
-
-	for kind, ranges := range byKind {
-		hours := union(ranges)
-		// A new installation looks back at empty hours from before OpenCost ran.
-		if c.Request.UID != "" || kind == HourWithoutUsage {
-			hours = hours.intersect(metered)
-		}
-		c.report(Finding{Kind: kind}, hours)
-	}
-}
-
-// classifyHour returns what is wrong with the usage collected for an hour, or "". An Open
-// hour will be fetched again, a GivenUp one is too old for that, and Doubt says why the
-// data may have gaps.
-func classifyHour(e postgres.CollectedHour, due time.Time) Kind {
-	switch {
-	case e.State == collection.Failed && e.GivenUp:
-		return HourGivenUp
-	case e.State == collection.Failed:
-		return HourNotCollected
-	case e.State == collection.Open && e.Hour.Before(due):
-		return StaleAllocations
-	case e.State == collection.Open:
-		return ""
-	case e.State == collection.Empty || e.NoUsage:
-		return HourWithoutUsage
-	case e.Doubt != "" || e.FetchedEarly:
-		return HourPartial
-	}
-	return ""
 }

@@ -13,9 +13,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
-// checkMeters reports the hours whose usage is missing, for each custom meter. Nothing is
-// lost in hours in which none of its payers, the selected Subscriptions, is active.
-func (c *completeness) checkMeters(ctx context.Context, db postgres.DB, payers map[meter.Name][]*coverage) error {
+// checkMeters reports the hours whose usage is incomplete, for each custom meter. It ignores
+// hours in which no selected Subscription pays for the meter.
+func (c *completeness) checkMeters(ctx context.Context, db postgres.DB) error {
+	payers := c.meterPayers()
 	if len(payers) == 0 {
 		return nil
 	}
@@ -43,6 +44,23 @@ func (c *completeness) checkMeters(ctx context.Context, db postgres.DB, payers m
 	return nil
 }
 
+// meterPayers returns, for each custom meter, the selected Subscriptions whose Offering lists it.
+func (c *completeness) meterPayers() map[meter.Name][]*coverage {
+	payers := map[meter.Name][]*coverage{}
+	for i := range c.subscriptions {
+		s := &c.subscriptions[i]
+		if !c.selects(s.UID) {
+			continue
+		}
+		for _, m := range s.calculator.Custom() {
+			payers[m.Name] = append(payers[m.Name], s)
+		}
+	}
+	return payers
+}
+
+// checkMeter reports the incomplete hours of one meter within paid. An hour without a ledger
+// entry is missing only from created, the hour in which the meter was first created.
 func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, paid hourSet, created time.Time) {
 	var lastRun, lastHour time.Time
 	for _, e := range entries {
@@ -53,10 +71,11 @@ func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, 
 
 	known := make([]postgres.Hours, len(entries))
 	byKind := map[Kind][]postgres.Hours{}
-	lastError := map[int64]string{}
+	lastError := map[int64]string{} // By the Unix time at which the hour ends.
 	for i, e := range entries {
 		known[i] = postgres.Hours{First: e.Hour, End: e.Hour.Add(hour.Length)}
-		if kind := classifyMeterHour(e, due); kind != "" {
+		facts := collection.HourFacts{CustomMeter: true, State: e.State, Doubt: e.Doubt}
+		if kind := meterKind(facts.Verdict(), e.Hour.Before(due)); kind != "" {
 			byKind[kind] = append(byKind[kind], known[i])
 			lastError[known[i].End.Unix()] = e.LastError
 		}
@@ -73,18 +92,23 @@ func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, 
 	}
 }
 
-// classifyMeterHour returns what is wrong with a meter's hour, or "". An empty hour is
-// normal, unless the health query was empty too.
-func classifyMeterHour(e postgres.MeterHour, due time.Time) Kind {
-	switch {
-	case e.Doubt == collection.Missed:
+// meterKind returns the kind of finding for an hour of a custom meter, or "" for none.
+// overdue means that the hour should be final by now.
+func meterKind(v collection.Verdict, overdue bool) Kind {
+	switch v {
+	case collection.HourGivenUp:
 		return MeterGivenUp
-	case e.State == collection.Failed:
+	case collection.HourFailed:
 		return MeterFailed
-	case e.State == collection.Open && e.Hour.Before(due):
-		return MeterStale
-	case e.State != collection.Open && e.Doubt != "":
+	case collection.HourNotCollected:
+		return MeterNotCollected
+	case collection.HourPartial:
 		return MeterDoubtful
+	case collection.HourProvisional:
+		if overdue {
+			return MeterStale
+		}
+	case collection.HourComplete, collection.HourEmpty, collection.HourWithoutUsage, collection.HourDropped, collection.HourNotExpected:
 	}
 	return ""
 }

@@ -23,7 +23,18 @@ func TestCustomMeterBlockers(t *testing.T) {
 	f.Watermark(s, at("2027-01-21"))
 	f.FinalMeterHours("storage", "2027-01-20")
 
-	const set, oneHour, missing = "UPDATE custom_meter_hours SET ", " WHERE hour = '2027-01-20 10:00Z'", "HoursMissing storage: 2027-01-20T10"
+	const (
+		set     = "UPDATE custom_meter_hours SET "
+		oneHour = " WHERE hour = '2027-01-20 10:00Z'"
+		missing = "HoursMissing storage: 2027-01-20T10"
+
+		createdAt11   = "; ALTER TABLE custom_meters DISABLE TRIGGER USER; UPDATE custom_meters SET created_at = '2027-01-20 11:00Z'"
+		removeSources = `; INSERT INTO subscriptions (id, cluster_id, namespace, name, uid, generation, content_hash, valid_from,
+				offering_namespace, offering_name, offering_uid, spec, activated_at, deactivated_at)
+			OVERRIDING SYSTEM VALUE
+			SELECT id + 1, cluster_id, namespace, name, uid, 2, 'b', '2027-01-25Z', offering_namespace, offering_name, offering_uid, spec - 'usageSources', activated_at, deactivated_at
+			  FROM subscriptions`
+	)
 	for name, tc := range map[string]struct{ sql, want, message string }{
 		"Complete":     {"", "", ""},
 		"Empty":        {set + "state = 'empty'" + oneHour, "", ""},
@@ -35,6 +46,9 @@ func TestCustomMeterBlockers(t *testing.T) {
 		"GivenUp":      {set + "state = 'failed', doubt = 'missed'" + oneHour, missing, "given up"},
 		"Outage":       {set + "state = 'empty', doubt = 'unhealthy'" + oneHour, missing, "billed when samples resume"},
 		"Doubtful":     {set + "doubt = 'late'" + oneHour, missing, "Prometheus"},
+
+		"BeforeMeter":         {set + "state = 'failed'" + oneHour + createdAt11, "", ""},
+		"SourcesRemovedLater": {set + "state = 'failed'" + oneHour + removeSources, missing, "CustomMeterCollection"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{f.DB, t}

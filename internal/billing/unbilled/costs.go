@@ -102,7 +102,7 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 			return nil
 		}
 		known[n].Stored = true
-		known[n].Whole = c.Whole && !hours[n].Doubtful
+		known[n].Whole = c.Whole && hours[n].Doubt == ""
 		if c.OwnPrices {
 			known[n].AssumedCurrency = c.Currency
 		}

@@ -48,9 +48,10 @@ type storedHour struct {
 	Hour          time.Time
 	Aggregation   string
 	State         collection.State
-	Doubtful      bool
-	CollectedRows int64
-	Stored, Final bool      // It has allocations; they are final.
+	Doubt         collection.Doubt
+	CollectedRows int64     // The number of allocations according to the ledger.
+	Stored        bool      // The hour still has allocations.
+	Final         bool      // It has allocations, and they are final.
 	CountedAt     time.Time // When a charge run recorded its totals, or zero.
 }
 
@@ -63,34 +64,54 @@ func readHours(ctx context.Context, snap *store.Snapshot, p bill.Period, now tim
 		snap.Query("the collected hours", sqlFile("hours"), pgx.NamedArgs{"from": p.From, "to": p.To, "aggregation": snap.Aggregation}))
 }
 
-// gap returns "" for an hour whose usage is complete.
-func (h storedHour) gap() GapReason {
+// verdict returns the verdict on the hour's allocations.
+func (h storedHour) verdict() collection.Verdict {
+	facts := collection.HourFacts{State: h.State, Doubt: h.Doubt}
 	switch {
-	case h.Final && (h.Doubtful || h.State == collection.Failed):
-		return Partial
 	case h.Final:
-		return ""
-	case !h.Stored && h.CollectedRows > 0:
-		return Dropped
-	case h.Stored || h.State == collection.Open:
-		return Provisional
-	case h.State == collection.Empty:
-		return Empty
+		facts.Rows = collection.RowsFinal
+	case h.Stored:
+		facts.Rows = collection.RowsProvisional
+	case h.CollectedRows > 0:
+		facts.Rows = collection.RowsDropped
+	default:
+		facts.Rows = collection.RowsNone
 	}
-	return NotCollected
+	return facts.Verdict()
 }
 
-// gapsOf merges adjacent hours that have the same reason.
-func gapsOf(hours []storedHour, gap func(storedHour) GapReason) []Gap {
+// gapReason returns the reason that a report gives for a verdict, or "" if no usage is missing.
+func gapReason(v collection.Verdict) GapReason {
+	switch v {
+	case collection.HourNotCollected, collection.HourFailed:
+		return NotCollected
+	case collection.HourProvisional:
+		return Provisional
+	case collection.HourDropped:
+		return Dropped
+	case collection.HourEmpty, collection.HourWithoutUsage:
+		return Empty
+	case collection.HourPartial, collection.HourGivenUp:
+		return Partial
+	case collection.HourComplete, collection.HourNotExpected:
+	}
+	return ""
+}
+
+// gapsOf returns the gaps in consecutive hours. Adjacent hours with the same reason form one gap.
+func gapsOf(hours []storedHour, verdict func(storedHour) collection.Verdict) []Gap {
 	gaps := []Gap{}
-	for i, h := range hours {
-		switch reason, end := gap(h), h.Hour.Add(hour.Length); {
-		case reason == "":
-		case i > 0 && gap(hours[i-1]) == reason:
-			gaps[len(gaps)-1].To = end
-		default:
-			gaps = append(gaps, Gap{Period: bill.Period{From: h.Hour, To: end}, Reason: reason, Message: gapMessages[reason]})
+	for _, h := range hours {
+		reason := gapReason(verdict(h))
+		if reason == "" {
+			continue
 		}
+		end := h.Hour.Add(hour.Length)
+		if last := len(gaps) - 1; last >= 0 && gaps[last].Reason == reason && gaps[last].To.Equal(h.Hour) {
+			gaps[last].To = end
+			continue
+		}
+		gaps = append(gaps, Gap{Period: bill.Period{From: h.Hour, To: end}, Reason: reason, Message: gapMessages[reason]})
 	}
 	return gaps
 }

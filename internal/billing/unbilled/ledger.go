@@ -44,15 +44,18 @@ func readLedger(ctx context.Context, snap *store.Snapshot, catalog meter.Catalog
 		return nil, err
 	}
 	entries, err := postgres.MeterHours(ctx, snap.Tx, l.query)
-	for _, e := range entries {
-		l.entries[ledgerKey{e.Meter, e.Hour.Unix()}] = e
+	if err != nil {
+		return nil, err
 	}
-	return l, err
+	for _, e := range entries {
+		l.entries[ledgerKey{meter: e.Meter, hour: e.Hour.Unix()}] = e
+	}
+	return l, nil
 }
 
 // at returns the zero entry for an hour that is not recorded.
 func (l *ledger) at(name meter.Name, h time.Time) postgres.MeterHour {
-	return l.entries[ledgerKey{name, h.Unix()}]
+	return l.entries[ledgerKey{meter: name, hour: h.Unix()}]
 }
 
 // measured returns the meters that Prometheus measures.
@@ -60,26 +63,23 @@ func (l *ledger) measured() []meter.Name {
 	return slices.DeleteFunc(slices.Clone(l.query.Meters), func(m meter.Name) bool { return l.catalog[m].Kind == meter.Declared })
 }
 
-// gap returns "" for an hour whose usage is complete, or in which the meter did not exist.
-func (l *ledger) gap(name meter.Name, h time.Time) GapReason {
-	e := l.at(name, h)
-	existed := l.lifetimes[name]
-	switch {
-	case l.dropped.Has(name, h):
-		return Dropped
-	case e.Settled() && e.Doubt != "":
-		return Partial
-	case e.Settled(), h.Before(existed.First), !existed.End.IsZero() && !h.Before(existed.End):
-		return ""
-	case e.State == collection.Open:
-		return Provisional
+// verdict returns the verdict on the hour of a custom meter that starts at h.
+func (l *ledger) verdict(name meter.Name, h time.Time) collection.Verdict {
+	entry := l.at(name, h)
+	lifetime := l.lifetimes[name]
+	deleted := !lifetime.End.IsZero() && !h.Before(lifetime.End)
+	facts := collection.HourFacts{CustomMeter: true, State: entry.State, Doubt: entry.Doubt, NotExpected: h.Before(lifetime.First) || deleted}
+	if l.dropped.Has(name, h) {
+		facts.Rows = collection.RowsDropped
 	}
-	return NotCollected
+	return facts.Verdict()
 }
 
+// gaps returns the gaps of each measured meter in hours.
 func (l *ledger) gaps(hours []storedHour) (gaps []Gap) {
 	for _, name := range l.measured() {
-		for _, gap := range gapsOf(hours, func(h storedHour) GapReason { return l.gap(name, h.Hour) }) {
+		verdict := func(h storedHour) collection.Verdict { return l.verdict(name, h.Hour) }
+		for _, gap := range gapsOf(hours, verdict) {
 			gap.Meter = name
 			gaps = append(gaps, gap)
 		}
@@ -87,11 +87,12 @@ func (l *ledger) gaps(hours []storedHour) (gaps []Gap) {
 	return gaps
 }
 
-// batches returns the queries for the series of the settled hours, as addCustom describes.
+// batches returns the queries that read the series of the settled hours, newest first, until
+// they cover maxRows. It records in covered which hours they read and which they skip.
 func (l *ledger) batches(hours []storedHour, maxRows int64, covered coverage) (queries []postgres.CustomQuery) {
 	var rows int64
 	measured := l.measured()
-	last := map[meter.Name]int{}
+	last := map[meter.Name]int{} // The index of each meter's latest query.
 	for _, h := range slices.Backward(hours) {
 		full := rows >= maxRows
 		for _, name := range measured {

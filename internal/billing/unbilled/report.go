@@ -107,7 +107,7 @@ func Build(ctx context.Context, snap *store.Snapshot, period bill.Period, now ti
 	if err := t.addCustom(ctx, l, hours, math.MaxInt64, covered); err != nil {
 		return Report{}, err
 	}
-	r := Report{Period: period, Gaps: gapsOf(hours, storedHour.gap), Meters: []Total{}}
+	r := Report{Period: period, Gaps: gapsOf(hours, storedHour.verdict), Meters: []Total{}}
 	if t.onlyCustom && !slices.ContainsFunc(hours, func(h storedHour) bool { return h.State != "" }) {
 		r.Gaps = r.Gaps[:0] // The cluster runs without OpenCost.
 	}

@@ -16,6 +16,7 @@ import (
 // audit uses it to find gaps. A time is zero if there is no such record.
 type CollectorProgress struct {
 	FirstHour, LastHour    time.Time // The hours that the allocation collector recorded, both included.
+	FirstClusterHour       time.Time // The first hour that it recorded under any aggregation.
 	CollectedAt, ChargedAt time.Time // The latest write of each collector.
 	FirstCharge            time.Time // The oldest hour that still has a charge.
 }
@@ -32,7 +33,7 @@ func ReadCollectorProgress(ctx context.Context, db DB, s Scope) (CollectorProgre
 type CollectedHour struct {
 	Hour             time.Time
 	State            collection.State
-	Doubt            string // Why its usage may be incomplete, or empty.
+	Doubt            collection.Doubt
 	OtherAggregation bool
 	GivenUp          bool
 	NoUsage          bool // It has rows, and none with CPU or memory usage.

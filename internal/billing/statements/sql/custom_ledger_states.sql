@@ -1,5 +1,6 @@
 -- The collection state of each hour in [@from, @to) that has ended, for each custom meter that a Subscription was charged
--- by in that hour. A Prometheus meter charges only Subscriptions with usage sources.
+-- by in that hour. A Prometheus meter charges only Subscriptions with usage sources. Any version's sources count,
+-- because a Subscription that has none now was still charged for the hours in which it had some.
 WITH meters AS (
     SELECT DISTINCT ON (name) name, spec -> 'prometheus' IS NULL AS declared, min(created_at) OVER (PARTITION BY name) AS created_at
       FROM custom_meters

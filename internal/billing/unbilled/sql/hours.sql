@@ -1,7 +1,7 @@
 -- What is stored for each hour in [@from, @to). After a change of OPENCOST_AGGREGATE, an hour has the aggregation that
 -- it was charged by.
 SELECT DISTINCT ON (h.hour)
-       h.hour, coalesce(l.aggregation, '') AS aggregation, coalesce(l.state, '') AS state, l.doubt IS NOT NULL AS doubtful,
+       h.hour, coalesce(l.aggregation, '') AS aggregation, coalesce(l.state, '') AS state, coalesce(l.doubt, '') AS doubt,
        coalesce(l.row_count, 0) AS collected_rows, a.is_finalized IS NOT NULL AS stored, a.is_finalized IS TRUE AS final, c.counted_at
   FROM generate_series(@from, @to::timestamptz - interval '1 hour', interval '1 hour') AS h (hour)
   LEFT JOIN allocation_hours AS l ON l.cluster_id = @cluster_id AND l.hour = h.hour

@@ -1,5 +1,7 @@
 // Package collection decides which hours an allocation run fetches from OpenCost,
 // the state of each hour afterwards, and which hours are final for billing.
+// [HourFacts.Verdict] decides whether the usage of an hour is complete, for
+// allocations and for custom meters.
 //
 // An allocation is one of OpenCost's usage records.
 //
