@@ -81,8 +81,10 @@ func differences(want charge.Row, got postgres.RecordedCharge) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
-	want.Details.CloseOut = details.CloseOut // CloseOut depends on when the row was written and does not affect the amount.
-	if !recordsUsed(details) {               // Earlier releases did not record it.
+	// CloseOut depends on when the row was written and does not affect the amount.
+	want.Details.CloseOut = details.CloseOut
+	// Rows from earlier releases lack the field Used.
+	if !recordsUsed(details) {
 		want.Details = withoutUsed(want.Details)
 	}
 	if !reflect.DeepEqual(want.Details, details) {
@@ -249,7 +251,8 @@ func (v *verification) reportDifference(t *versionSpan, window time.Time, source
 
 // reportf counts a difference, and prints the first maxShown.
 func (v *verification) reportf(format string, args ...any) {
-	if v.result.Differences++; v.result.Differences <= maxShown {
+	v.result.Differences++
+	if v.result.Differences <= maxShown {
 		v.out.linef(format, args...)
 	}
 }

@@ -62,7 +62,8 @@ func TestCompleteness(t *testing.T) {
 	}
 	own := func(k audit.Kind, first, end int) audit.Finding {
 		f := cluster(k, first, end)
-		f.UID, f.Name = orders, "team-a/orders"
+		f.UID = orders
+		f.Name = "team-a/orders"
 		if k == audit.Overlap {
 			f.OtherUID = restoredCopy
 		}
@@ -142,7 +143,8 @@ func TestCompleteness(t *testing.T) {
 			if _, err := tx.Exec(t.Context(), tc.change+"; SET TRANSACTION READ ONLY"); err != nil {
 				t.Fatal(err)
 			}
-			tc.query.ClusterID, tc.query.Aggregation = settings.ClusterID, settings.Aggregation
+			tc.query.ClusterID = settings.ClusterID
+			tc.query.Aggregation = settings.Aggregation
 			got, err := audit.Completeness(t.Context(), tx, tc.query)
 			if diff := cmp.Diff(tc.want, got); err != nil || diff != "" {
 				t.Errorf("-want, +got:\n%s%v", diff, err)
@@ -156,7 +158,9 @@ func TestWriteFindingsLimitsEachKind(t *testing.T) {
 	for i := range findings {
 		findings[i] = audit.Finding{Kind: audit.HourGivenUp, Hours: postgres.Hours{First: april(1), End: april(4)}}
 	}
-	findings[102].Kind, findings[102].Name, findings[102].UID = audit.Unsettled, "a/b", "u"
+	findings[102].Kind = audit.Unsettled
+	findings[102].Name = "a/b"
+	findings[102].UID = "u"
 	var out strings.Builder
 	if err := audit.WriteFindings(&out, findings); err != nil {
 		t.Fatal(err)

@@ -40,7 +40,7 @@ func loadCoverage(ctx context.Context, db postgres.DB, clusterID, uid string, ho
 		if fees, ok := knownFees[r.UID]; ok {
 			r.FinalFees = between(fees.First, fees.End)
 		}
-		all[i] = coverage{r, versions[i].calculator}
+		all[i] = coverage{ChargeCoverage: r, calculator: versions[i].calculator}
 	}
 	return all, nil
 }
@@ -68,7 +68,13 @@ func (s coverage) activeHours() hourSet {
 // A fee that overflows counts as owed.
 func (s coverage) fee(window time.Time) (hasRow, owed bool) {
 	rows, err := s.calculator.ClosedRows(charge.Run{Hour: endOfTime}, window, nil, nil, "")
-	return err != nil || len(rows) > 0, err != nil || len(rows) > 0 && rows[0].Amount > 0
+	if err != nil {
+		return true, true
+	}
+	if len(rows) == 0 {
+		return false, false
+	}
+	return true, rows[0].Amount > 0
 }
 
 // outstanding returns the billable hours after the watermark. For a deactivated
@@ -107,7 +113,8 @@ func (c *completeness) checkCharges(s coverage) {
 
 	due := c.due(c.progress.ChargedAt, 0)
 	// Released: deleted after its billing ended. Missing: disappeared before that.
-	switch gone := s.Released || s.Missing; {
+	gone := s.Released || s.Missing
+	switch {
 	case gone && s.DeactivatedAt != nil:
 		due = endOfTime
 	case gone:

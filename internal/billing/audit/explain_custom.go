@@ -66,9 +66,9 @@ func (e explainer) customSteps(ctx context.Context, sub postgres.NamedSubscripti
 		} else {
 			err = e.addSeries(ctx, u, q, activePeriod(sub), sources, row.Source)
 		}
-	}
-	if err != nil {
-		return nil, err
+		if err != nil {
+			return nil, err
+		}
 	}
 	for _, l := range u.Lines {
 		u.Quantity.Add(u.Quantity, l.Quantity)
@@ -77,18 +77,23 @@ func (e explainer) customSteps(ctx context.Context, sub postgres.NamedSubscripti
 	u.Lines = u.Lines[:min(len(u.Lines), maxLines)]
 
 	books, err := postgres.RecordedPriceBooks(ctx, e.db, e.ClusterID)
+	if err != nil {
+		return nil, err
+	}
 	if rate, rated := books[u.BookID].Custom.Lookup(row.Source); rated {
 		u.Rate = &rate
 		u.Currency = books[u.BookID].Currency
 		u.Price = rate.UnitPrice(u.Meter.Margin, row.Window)
-		if start, end := charge.Month.Span(row.Window); rate.PerMonth {
+		if rate.PerMonth {
+			start, end := charge.Month.Span(row.Window)
 			u.MonthHours = int64(end.Sub(start) / hour.Length)
 		}
 	}
 	u.Exact = new(big.Rat).Mul(u.Quantity, u.Price)
-	return u, err
+	return u, nil
 }
 
+// addSeries adds a line for each series of source that the usage sources select.
 func (e explainer) addSeries(ctx context.Context, u *CustomSteps, q postgres.CustomQuery, active tick.ActivePeriod, sources []charge.Source, source meter.Name) error {
 	dropped, err := postgres.ReadDroppedSeries(ctx, e.db, q)
 	if err != nil {
@@ -115,13 +120,19 @@ func (e explainer) addSeries(ctx context.Context, u *CustomSteps, q postgres.Cus
 		})
 		return nil
 	})
+	if err != nil {
+		return err
+	}
 	slices.SortFunc(u.Lines, func(a, b CustomLine) int { return cmp.Or(cmp.Compare(a.Name, b.Name), a.Value.Cmp(b.Value)) })
-	return err
+	return nil
 }
 
 // addDeclarations adds a line for each value that applied while the Subscription was active.
 func (e explainer) addDeclarations(ctx context.Context, u *CustomSteps, sub postgres.NamedSubscription, row postgres.RecordedCharge) error {
 	declarations, err := postgres.Declarations(ctx, e.db, e.ClusterID, []string{sub.UID})
+	if err != nil {
+		return err
+	}
 	history := declarations[sub.UID]
 	active := activePeriod(sub)
 	for i, d := range history {
@@ -141,7 +152,7 @@ func (e explainer) addDeclarations(ctx context.Context, u *CustomSteps, sub post
 			u.Lines = append(u.Lines, CustomLine{Start: span.ActivatedAt.UTC(), End: span.DeactivatedAt.UTC(), Value: d.Quantities[row.Source].Rat(), Quantity: quantity})
 		}
 	}
-	return err
+	return nil
 }
 
 // seriesName joins the labels that a series has, as in acme/Deployment:web/web-0.

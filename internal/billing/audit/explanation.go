@@ -96,29 +96,47 @@ func BuildExplanation(ctx context.Context, db postgres.DB, scope postgres.Scope,
 	}
 	for _, row := range rows {
 		c := ExplainedCharge{Stored: row}
-		if c.Details, err = detailsOf(row); err == nil && q.Period.isHour() {
-			err = e.addSteps(ctx, x.Subscription, &c)
-		}
-		if err != nil {
+		if c.Details, err = detailsOf(row); err != nil {
 			return x, err
+		}
+		if q.Period.isHour() {
+			if err := e.addSteps(ctx, x.Subscription, &c); err != nil {
+				return x, err
+			}
 		}
 		x.Charges = append(x.Charges, c)
 	}
-	if month := (bill.Period{From: q.Period.Start, To: q.Period.End}); month.IsMonth() {
-		if x.IdleShares, err = (postgres.IdleMonth{DB: db, ClusterID: e.ClusterID, Month: month.Month()}).BookedShares(ctx, x.Subscription.UID); err != nil {
-			return x, err
-		}
-		x.IdleShares = slices.DeleteFunc(x.IdleShares, func(s postgres.BookedShare) bool { return q.Source != "" && s.Meter != q.Source })
+	if x.IdleShares, err = e.idleShares(ctx, x.Subscription.UID, q); err != nil {
+		return x, err
 	}
-	x.UnmatchedSources, err = e.unmatchedSources(ctx, x.Subscription, q)
-	return x, err
+	if x.UnmatchedSources, err = e.unmatchedSources(ctx, x.Subscription, q); err != nil {
+		return x, err
+	}
+	return x, nil
+}
+
+// idleShares returns a Subscription's shares of idle cost, if the request is for a closed month.
+func (e explainer) idleShares(ctx context.Context, uid string, q ExplainRequest) ([]postgres.BookedShare, error) {
+	period := bill.Period{From: q.Period.Start, To: q.Period.End}
+	if !period.IsMonth() {
+		return nil, nil
+	}
+	month := postgres.IdleMonth{DB: e.db, ClusterID: e.ClusterID, Month: period.Month()}
+	shares, err := month.BookedShares(ctx, uid)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(shares, func(s postgres.BookedShare) bool { return q.Source != "" && s.Meter != q.Source }), nil
 }
 
 // addSteps recomputes a charge from the versions that it references.
 func (e explainer) addSteps(ctx context.Context, sub postgres.NamedSubscription, c *ExplainedCharge) error {
 	offerings, err := postgres.OfferingVersions(ctx, e.db, e.ClusterID, []int64{c.Stored.OfferingVersionID})
-	if err != nil || len(offerings) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(offerings) == 0 {
+		return nil
 	}
 	c.Offering = offerings[0]
 	terms, err := objects.RecordedTerms(c.Offering)
@@ -135,9 +153,13 @@ func (e explainer) addSteps(ctx context.Context, sub postgres.NamedSubscription,
 		return c.addFeeSteps(b)
 	}
 	if c.Stored.Source.Custom() {
-		if c.Custom, err = e.customSteps(ctx, sub, b, sources, c.Stored); c.Custom != nil && err == nil {
-			c.Recomputed, err = money.Floor(c.Custom.Exact)
+		if c.Custom, err = e.customSteps(ctx, sub, b, sources, c.Stored); err != nil {
+			return err
 		}
+		if c.Custom == nil {
+			return nil
+		}
+		c.Recomputed, err = money.Floor(c.Custom.Exact)
 		return err
 	}
 	m, billed := b.Meter(c.Stored.Source)
@@ -167,7 +189,8 @@ func (c *ExplainedCharge) addFeeSteps(b charge.Calculator) error {
 	}
 	c.Fee = &FeeSteps{Terms: terms, Earlier: fee.Ticks(c.Stored.Window)}
 	c.Fee.ChargedUntil, _ = fee.Snap()
-	if c.Fee.Pending = !c.Stored.Finalized && c.Stored.Amount == 0 && due.Ticks > 0; c.Fee.Pending {
+	c.Fee.Pending = !c.Stored.Finalized && c.Stored.Amount == 0 && due.Ticks > 0
+	if c.Fee.Pending {
 		return nil
 	}
 	c.Fee.Count = due.Ticks
@@ -197,7 +220,7 @@ func (e explainer) usageSteps(ctx context.Context, b charge.Calculator, m charge
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = allocations.Close() }() // Next returns the errors of the only hour.
+	defer func() { _ = allocations.Close() }() // For a single hour, Next has already returned any error.
 
 	u := &UsageSteps{Meter: m, Quantity: new(big.Rat), Exact: new(big.Rat), Cluster: claims[m.Name]}
 	for a, err := range allocations.Next {
@@ -218,7 +241,8 @@ func (e explainer) usageSteps(ctx context.Context, b charge.Calculator, m charge
 		} else {
 			u.Unrated++
 		}
-		if u.Count++; u.Count <= maxLines {
+		u.Count++
+		if u.Count <= maxLines {
 			u.Lines = append(u.Lines, UsageLine{Line: l, Name: a.Name(), Namespace: workload.Namespace, Currency: books[l.BookID].Currency})
 		}
 	}

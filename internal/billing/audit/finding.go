@@ -106,7 +106,8 @@ func WriteFindings(out io.Writer, findings []Finding) error {
 	p := &printer{out: out}
 	count := 0
 	for i, f := range findings {
-		if count++; count <= maxShown {
+		count++
+		if count <= maxShown {
 			p.linef("%s", f)
 		}
 		if i+1 < len(findings) && findings[i+1].Kind == f.Kind {

@@ -23,9 +23,10 @@ type printer struct {
 }
 
 func (p *printer) linef(format string, args ...any) {
-	if p.err == nil {
-		_, p.err = fmt.Fprintf(p.out, format+"\n", args...)
+	if p.err != nil {
+		return
 	}
+	_, p.err = fmt.Fprintf(p.out, format+"\n", args...)
 }
 
 func (p *printer) heading(sub postgres.NamedSubscription, earlier []postgres.NamedSubscription, q ExplainRequest) {

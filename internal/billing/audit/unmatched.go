@@ -39,8 +39,11 @@ func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubsc
 		}
 	}
 	measured, err := e.matchSeries(ctx, hours, pending)
-	if err != nil || !collected && !measured {
+	if err != nil {
 		return nil, err
+	}
+	if !collected && !measured {
+		return nil, nil
 	}
 	return slices.Sorted(maps.Keys(pending)), nil
 }
@@ -53,21 +56,32 @@ func (e explainer) matchSeries(ctx context.Context, hours postgres.Hours, pendin
 	}
 	q := postgres.CustomQuery{ClusterID: e.ClusterID, Meters: slices.Collect(maps.Keys(e.catalog)), First: hours.First, End: hours.End}
 	entries, err := postgres.MeterHours(ctx, e.db, q)
-	if err != nil || !slices.ContainsFunc(entries, func(h postgres.MeterHour) bool { return h.RowCount > 0 }) {
+	if err != nil {
 		return false, err
 	}
-	if dropped, err := postgres.ReadDroppedSeries(ctx, e.db, q); err != nil || len(dropped) > 0 {
-		clear(pending) // They may have matched.
+	if !slices.ContainsFunc(entries, func(h postgres.MeterHour) bool { return h.RowCount > 0 }) {
+		return false, nil
+	}
+	dropped, err := postgres.ReadDroppedSeries(ctx, e.db, q)
+	if err != nil {
 		return false, err
 	}
-	for ; err == nil && q.First.Before(hours.End) && len(pending) > 0; q.First = q.End {
+	if len(dropped) > 0 {
+		clear(pending) // Any source may have selected a series that retention has dropped.
+		return false, nil
+	}
+	for q.First.Before(hours.End) && len(pending) > 0 {
 		q.End = earliest(q.First.Add(batchHours*hour.Length), hours.End)
-		err = postgres.EachSeries(ctx, e.db, q, namespacesOf(slices.Collect(maps.Values(pending))), func(series *charge.Series) error {
+		err := postgres.EachSeries(ctx, e.db, q, namespacesOf(slices.Collect(maps.Values(pending))), func(series *charge.Series) error {
 			maps.DeleteFunc(pending, func(_ string, s charge.Source) bool { return series.SelectedBy([]charge.Source{s}) })
 			return nil
 		})
+		if err != nil {
+			return false, err
+		}
+		q.First = q.End
 	}
-	return true, err
+	return true, nil
 }
 
 // sourcesDuring returns the sources a Subscription had in the hours, keyed by their text.
@@ -82,5 +96,8 @@ func (e explainer) sourcesDuring(ctx context.Context, uid string, hours postgres
 			all[s.String()] = s
 		}
 	})
-	return all, err
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
 }

@@ -122,8 +122,11 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	}
 	v := &verification{Settings: s, pool: pool, out: &printer{out: out}, result: Result{Amount: new(big.Int), ByCurrency: map[string]*big.Int{}}}
 	hours, ok, err := v.hourRange(ctx, pool, q)
-	if err != nil || !ok {
+	if err != nil {
 		return v.result, err
+	}
+	if !ok {
+		return v.result, nil
 	}
 	if v.books, err = postgres.RecordedPriceBooks(ctx, pool, s.ClusterID); err != nil {
 		return v.result, err
@@ -131,7 +134,7 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 	if v.spans, err = loadSpans(ctx, pool, s.ClusterID, q.UID, hours); err != nil {
 		return v.result, err
 	}
-	v.count()
+	v.countSubscriptions()
 
 	if v.reader, err = pool.Acquire(ctx); err != nil {
 		return v.result, fmt.Errorf("cannot connect to read usage: %w", err)
@@ -145,8 +148,10 @@ func Verify(ctx context.Context, s Settings, q Request, out io.Writer) (Result, 
 		return v.result, err
 	}
 
-	err = v.batches(ctx, q.UID, hours)
-	return v.result, cmp.Or(err, v.out.err)
+	if err := v.batches(ctx, q.UID, hours); err != nil {
+		return v.result, err
+	}
+	return v.result, v.out.err
 }
 
 func (v *verification) batches(ctx context.Context, uid string, hours postgres.Hours) error {
@@ -156,8 +161,12 @@ func (v *verification) batches(ctx context.Context, uid string, hours postgres.H
 	}
 	defer release()
 	for first := hours.First; first.Before(hours.End); first = first.Add(batchHours * hour.Length) {
-		if first, err = v.nextHour(ctx, uid, first); err != nil || first.IsZero() || !first.Before(hours.End) {
+		first, err = v.nextHour(ctx, uid, first)
+		if err != nil {
 			return err
+		}
+		if first.IsZero() || !first.Before(hours.End) {
+			return nil
 		}
 		if err := v.batch(ctx, uid, postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}); err != nil {
 			return err
@@ -172,18 +181,25 @@ func requireKnown(ctx context.Context, db postgres.DB, clusterID, uid string) er
 	if uid == "" {
 		return postgres.RequireCluster(ctx, db, clusterID)
 	}
-	if named, err := postgres.NamedSubscriptions(ctx, db, clusterID, "", "", uid); err != nil || len(named) > 0 {
+	named, err := postgres.NamedSubscriptions(ctx, db, clusterID, "", "", uid)
+	if err != nil {
 		return err
+	}
+	if len(named) > 0 {
+		return nil
 	}
 	unknown := fmt.Errorf("cannot find subscription uid %q", uid)
 	if uuid.Validate(uid) != nil {
 		return unknown
 	}
 	charged, err := postgres.ChargedSubscriptions(ctx, db, clusterID, uid)
-	if err == nil && len(charged) == 0 {
-		err = unknown
+	if err != nil {
+		return err
 	}
-	return err
+	if len(charged) == 0 {
+		return unknown
+	}
+	return nil
 }
 
 // open connects without running migrations.
@@ -196,8 +212,11 @@ func open(ctx context.Context, s Settings) (*pgxpool.Pool, error) {
 // the result is empty.
 func (v *verification) hourRange(ctx context.Context, db postgres.DB, q Request) (postgres.Hours, bool, error) {
 	span, ok, err := postgres.FinalSpan(ctx, db, v.ClusterID)
-	if !ok || err != nil {
-		return span, false, err
+	if err != nil {
+		return postgres.Hours{}, false, err
+	}
+	if !ok {
+		return postgres.Hours{}, false, nil
 	}
 	v.result.Available = span
 	if from := hour.Of(q.From); !q.From.IsZero() && span.First.Before(from) {
@@ -221,7 +240,8 @@ func (v *verification) nextHour(ctx context.Context, uid string, from time.Time)
 	return postgres.NextFinal(ctx, v.rows, v.ClusterID, uid, from)
 }
 
-func (v *verification) count() {
+// countSubscriptions counts the distinct UIDs of the spans, which are ordered by UID.
+func (v *verification) countSubscriptions() {
 	last := ""
 	for _, t := range v.spans {
 		if t.uid != last {

@@ -25,16 +25,17 @@ type customCheck struct {
 	// Of the current batch.
 	usage        *objects.CustomUsageStream
 	dropped      postgres.DroppedSeries
-	droppedBooks map[meterHour]int64
+	droppedBooks map[meterHour]int64 // The ID of each hour's PriceBook. Read only if series were dropped.
 }
 
+// A meterHour identifies one hour of a custom meter.
 type meterHour struct {
 	meter meter.Name
-	unix  int64
+	unix  int64 // The start of the hour.
 }
 
-// connectCustom opens a third stream if it is needed. It has its own pool, so that a
-// cluster without custom meters needs no further connection.
+// connectCustom acquires the connection that streams the usage of custom meters, if a span
+// has one. It uses its own pool, so that a cluster without custom meters needs no further connection.
 func (v *verification) connectCustom(ctx context.Context, uid string) (release func(), err error) {
 	var versions []int64
 	for _, t := range v.spans {
@@ -95,16 +96,25 @@ func (v *verification) openCustom(ctx context.Context, uid string, hours postgre
 	return nil
 }
 
-func (c *customCheck) readDropped(ctx context.Context, q postgres.CustomQuery) (err error) {
-	if c.dropped, err = postgres.ReadDroppedSeries(ctx, c.conn, q); err != nil || len(c.dropped) == 0 {
+// readDropped reads the hours whose series retention has dropped, and their PriceBooks.
+func (c *customCheck) readDropped(ctx context.Context, q postgres.CustomQuery) error {
+	dropped, err := postgres.ReadDroppedSeries(ctx, c.conn, q)
+	if err != nil {
 		return err
 	}
+	c.dropped = dropped
+	if len(dropped) == 0 {
+		return nil
+	}
 	hours, err := postgres.PricedHours(ctx, c.conn, q)
+	if err != nil {
+		return err
+	}
 	c.droppedBooks = make(map[meterHour]int64, len(hours))
 	for _, h := range hours {
-		c.droppedBooks[meterHour{h.Meter, h.Hour.Unix()}] = h.BookID
+		c.droppedBooks[meterHour{meter: h.Meter, unix: h.Hour.Unix()}] = h.BookID
 	}
-	return err
+	return nil
 }
 
 // checkSeries reports each series whose minutes do not add up to its total. A charge reads
@@ -118,15 +128,23 @@ func (v *verification) checkSeries(ctx context.Context, uid string, q postgres.C
 		if uid != "" && !s.SelectedBy(v.custom.sources) {
 			return nil
 		}
-		sum, err := s.Minutes.Sum(0, charge.MinutesPerHour)
-		if err == nil && sum.Rat().Cmp(s.Total) != 0 {
-			err = fmt.Errorf("its minutes add up to %s, but its total is %s", sum, exact(s.Total))
-		}
-		if err != nil {
+		if err := checkTotal(s); err != nil {
 			v.reportf("series %q %s %s: %v", seriesName(s.Workload), instant(s.Hour), s.Source, err)
 		}
 		return nil
 	})
+}
+
+// checkTotal returns an error unless the minutes of a series add up to its total.
+func checkTotal(s *charge.Series) error {
+	sum, err := s.Minutes.Sum(0, charge.MinutesPerHour)
+	if err != nil {
+		return err
+	}
+	if sum.Rat().Cmp(s.Total) != 0 {
+		return fmt.Errorf("its minutes add up to %s, but its total is %s", sum, exact(s.Total))
+	}
+	return nil
 }
 
 // namespacesOf returns the namespaces in which sources can select a workload, or nil for all.
@@ -148,23 +166,34 @@ var lastDigit = new(big.Rat).SetFrac(big.NewInt(1), charge.DecimalQuantity(big.N
 // of the stored rows stand in, so that their prices are still checked.
 func (c *customCheck) take(t *versionSpan, window time.Time, stored []postgres.RecordedCharge) ([]charge.Usage, error) {
 	usage, err := c.usage.Take(t.custom, window)
-	for _, row := range stored {
-		if c.dropped.Has(row.Source.Meter(), window) {
-			quantity := new(big.Rat).Quo(lastDigit, big.NewRat(2, 1)) // A stored zero was above zero.
-			book := c.droppedBooks[meterHour{row.Source.Meter(), window.Unix()}]
-			usage.Charged = append(usage.Charged, charge.Usage{Meter: row.Source, BookID: book, Quantity: quantity.Add(quantity, row.Quantity)})
-		}
+	if err != nil {
+		return nil, err
 	}
-	return usage.Charged, err
+	for _, row := range stored {
+		if !c.dropped.Has(row.Source.Meter(), window) {
+			continue
+		}
+		// Stored quantities are truncated. Half of the last digit keeps one that was stored
+		// as zero above zero, so that it still yields a row.
+		quantity := new(big.Rat).Quo(lastDigit, big.NewRat(2, 1))
+		quantity.Add(quantity, row.Quantity)
+		book := c.droppedBooks[meterHour{meter: row.Source.Meter(), unix: window.Unix()}]
+		usage.Charged = append(usage.Charged, charge.Usage{Meter: row.Source, BookID: book, Quantity: quantity})
+	}
+	return usage.Charged, nil
 }
 
-// nearestAmount returns the amount closest to that of got which its truncated quantity
-// allows at the recomputed price.
+// nearestAmount returns the amount to expect for a row whose usage was dropped. Its stored
+// quantity is truncated, so a range of amounts is correct at the recomputed price. The result
+// is the amount in that range that is closest to the stored one, or want.Amount on overflow.
 func nearestAmount(want charge.Row, got postgres.RecordedCharge) money.Micros {
 	least, err := money.Floor(new(big.Rat).Mul(got.Quantity, want.ExactPrice))
+	if err != nil {
+		return want.Amount
+	}
 	above := new(big.Rat).Add(got.Quantity, lastDigit)
-	most, tooLarge := money.Floor(above.Mul(above, want.ExactPrice))
-	if err != nil || tooLarge != nil {
+	most, err := money.Floor(above.Mul(above, want.ExactPrice))
+	if err != nil {
 		return want.Amount
 	}
 	return min(max(got.Amount, least), most)

@@ -38,7 +38,7 @@ type versionSpan struct {
 	// Cached result of rereading the watermark.
 	watermarkChecked, watermarkAdvanced bool
 
-	otherSources []postgres.Hours // Nil until they are needed.
+	otherSources []postgres.Hours // When the Subscription had other usage sources. Nil until sourcesUncertain reads it.
 }
 
 // loadSpans returns the spans ordered by UID and hour. Their number grows with version
@@ -61,7 +61,10 @@ func loadSpans(ctx context.Context, db postgres.DB, clusterID, uid string, hours
 	if len(histories) > 0 {
 		return nil, fmt.Errorf("cannot find subscription uid %q, which has charges", slices.Sorted(maps.Keys(histories))[0])
 	}
-	return all, loadCalculators(ctx, db, clusterID, all)
+	if err := loadCalculators(ctx, db, clusterID, all); err != nil {
+		return nil, err
+	}
+	return all, nil
 }
 
 // splitByVersion splits hours at each version change. Without any charge, the latest
@@ -173,17 +176,21 @@ func (v *verification) finalizedDuringCheck(ctx context.Context, t *versionSpan,
 	return t.watermarkAdvanced, nil
 }
 
-// sourcesUncertain reports whether an hour without any row may have been charged under other
-// usage sources than the span's. Only rows name their version, and an hour has the sources
-// of the run that finalized it, which is normally the next.
-func (v *verification) sourcesUncertain(ctx context.Context, t *versionSpan, window time.Time) (uncertain bool, err error) {
+// sourcesUncertain reports whether an hour without charges may have been finalized under other
+// usage sources than the span's. Only a charge records the Subscription's version, so without
+// one, any version that was current in the two hours after the hour's end may have applied.
+func (v *verification) sourcesUncertain(ctx context.Context, t *versionSpan, window time.Time) (bool, error) {
 	if _, _, hasFee := t.calculator.Fee(); hasFee {
 		return false, nil
 	}
 	if t.otherSources == nil {
-		t.otherSources, err = postgres.OtherSources(ctx, v.pool, v.ClusterID, t.uid, t.versionID)
+		other, err := postgres.OtherSources(ctx, v.pool, v.ClusterID, t.uid, t.versionID)
+		if err != nil {
+			return false, err
+		}
+		t.otherSources = other
 	}
 	return slices.ContainsFunc(t.otherSources, func(h postgres.Hours) bool {
 		return h.First.Before(window.Add(3*hour.Length)) && (h.End.IsZero() || h.End.After(window.Add(hour.Length)))
-	}), err
+	}), nil
 }

@@ -18,9 +18,9 @@ const (
 	ReasonUsageNotChecked  = "UsageNotChecked"
 )
 
-// checkUnbilled adds a warning for each meter and way in which its usage leaks. A
-// warning must not prevent the close, so the check runs in a savepoint and its failure
-// is a warning too.
+// checkUnbilled warns, for each meter, about usage that no Subscription pays for, that has no
+// rate, or that is billed twice. A warning must not prevent the close, so the check runs in a
+// savepoint and its failure is a warning too.
 func (d *draft) checkUnbilled(ctx context.Context, snap *store.Snapshot) {
 	var summary unbilled.Summary
 	err := pgx.BeginFunc(ctx, snap.Tx, func(savepoint pgx.Tx) (err error) {
@@ -34,16 +34,17 @@ func (d *draft) checkUnbilled(ctx context.Context, snap *store.Snapshot) {
 		return
 	}
 	for _, f := range summary.Findings {
+		if f.Free() {
+			continue
+		}
 		reason := ReasonUsageUnbilled
 		if f.Kind == unbilled.Doubled {
 			reason = ReasonUsageBilledTwice
 		}
-		if !f.Free() {
-			d.warnings = append(d.warnings, bill.Blocker{
-				Reason: reason, Subject: string(f.Meter),
-				Message: fmt.Sprintf("%s. List it with unbilled --period %s, and correct it with adjust.", f, d.Month),
-			})
-		}
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: reason, Subject: string(f.Meter),
+			Message: fmt.Sprintf("%s. List it with unbilled --period %s, and correct it with adjust.", f, d.Month),
+		})
 	}
 	if summary.Unchecked > 0 {
 		d.warnNotChecked(fmt.Sprintf("%d of %d hours were not checked for unbilled usage", summary.Unchecked, summary.Unchecked+summary.Hours))

@@ -44,8 +44,11 @@ type CostHour struct {
 // allocations. Otherwise each day's cost is divided by the larger of usage and request.
 func Costs(ctx context.Context, snap *store.Snapshot, period bill.Period, now time.Time) (map[CostOwner]bill.Micros, []CostHour, error) {
 	hours, err := readHours(ctx, snap, period, now)
-	if err != nil || len(hours) == 0 {
+	if err != nil {
 		return nil, nil, err
+	}
+	if len(hours) == 0 {
+		return nil, nil, nil
 	}
 	d := &costDivider{snap: snap, sums: map[CostOwner]bill.Micros{}, owners: map[string][]*span{}}
 	if d.spans, err = readSpans(ctx, snap, hours); err != nil {
@@ -74,14 +77,15 @@ type costDivider struct {
 	snap    *store.Snapshot
 	spans   []span
 	index   charge.SourceIndex[*span]
-	divided map[string]bool    // See charge.SourceIndex.Divided.
-	owners  map[string][]*span // Of the other namespaces.
+	divided map[string]bool    // The namespaces in which sources select single workloads; "" stands for all.
+	owners  map[string][]*span // A cache of the spans that select each undivided namespace.
 
 	sums  map[CostOwner]bill.Micros
-	bound bill.Sums // Of the absolute amounts. If it does not overflow, no sum does.
+	bound bill.Sums // The sum of the absolute amounts. If it does not overflow, no sum does.
 }
 
-// A dividedCost waits for the allocations of its namespace.
+// A dividedCost identifies the cost of a namespace in which sources select single workloads.
+// Dividing it requires the namespace's allocations.
 type dividedCost struct {
 	CostOwner
 
@@ -116,7 +120,7 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 			case !d.divided[namespace] && !d.divided[""]:
 				d.addByTime(owner, amount, namespace, c.Hour)
 			case hours[n].Stored:
-				waiting[dividedCost{owner, namespace}] += amount
+				waiting[dividedCost{CostOwner: owner, namespace: namespace}] += amount
 			default:
 				owner.Unknown = true
 				known[n].Unattributed = true
@@ -125,13 +129,20 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 		}
 		return nil
 	})
-	if err == nil && len(waiting) > 0 {
-		err = d.addByUsage(ctx, hours, known, waiting)
+	if err != nil {
+		return nil, err
 	}
-	return known, err
+	if len(waiting) == 0 {
+		return known, nil
+	}
+	if err := d.addByUsage(ctx, hours, known, waiting); err != nil {
+		return nil, err
+	}
+	return known, nil
 }
 
-// addByTime cuts an hour of a namespace where its Subscriptions start or end.
+// addByTime divides one hour's cost of a namespace among the Subscriptions that select all of
+// it, in proportion to the time for which each is active.
 func (d *costDivider) addByTime(owner CostOwner, amount money.Micros, namespace string, start time.Time) {
 	owners, cached := d.owners[namespace]
 	if !cached {
@@ -172,6 +183,7 @@ type usageShare struct {
 
 func compareSpans(a, b *span) int { return cmp.Compare(a.VersionID, b.VersionID) }
 
+// addByUsage divides costs by the allocations of those hours that have a stored cost.
 func (d *costDivider) addByUsage(ctx context.Context, hours []storedHour, known []CostHour, costs map[dividedCost]money.Micros) error {
 	var namespaces []string
 	if !d.divided[""] {
@@ -214,7 +226,8 @@ func (d *costDivider) withUsage(shares []usageShare, u postgres.Usage) []usageSh
 	return shares
 }
 
-// addShares divides a cost by its meter or, if that has no quantity, by the first that has.
+// addShares divides a cost among shares, in proportion to their quantities of the cost's meter.
+// If those are all zero, it uses the first meter of meter.Ranked that has a quantity.
 func (d *costDivider) addShares(owner CostOwner, amount money.Micros, shares []usageShare) {
 	weights := make([]*big.Int, len(shares))
 	for _, m := range append([]meter.Name{owner.Kind}, meter.Ranked()...) {
@@ -241,14 +254,15 @@ func (d *costDivider) add(owner CostOwner, amount money.Micros, payers []*span) 
 	metered := func(s *span) bool {
 		return slices.ContainsFunc(s.Meters, func(m charge.Meter) bool { return m.Name == owner.Kind })
 	}
-	if owner.Metered = slices.ContainsFunc(payers, metered); owner.Metered {
+	owner.Metered = slices.ContainsFunc(payers, metered)
+	if owner.Metered {
 		payers = slices.DeleteFunc(payers, func(s *span) bool { return !metered(s) })
 	}
 	slices.SortFunc(payers, compareSpans)
 	for i, s := range payers {
 		part := amount / money.Micros(len(payers)-i)
 		owner.VersionID = s.VersionID
-		amount = amount - part
+		amount -= part
 		d.sums[owner] += bill.Micros(part)
 	}
 }

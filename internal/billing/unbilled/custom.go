@@ -39,21 +39,26 @@ func (t *tally) addCustom(ctx context.Context, l *ledger, hours []storedHour, ma
 		return nil
 	}
 	index, err := indexSources(ctx, t.snap, spans)
+	if err != nil {
+		return err
+	}
 	for _, q := range batches {
-		if err == nil {
-			err = postgres.EachSeries(ctx, t.snap.Tx, q, t.scope.Namespaces, func(s *charge.Series) error { return t.addSeries(s, index) })
+		err := postgres.EachSeries(ctx, t.snap.Tx, q, t.scope.Namespaces, func(s *charge.Series) error { return t.addSeries(s, index) })
+		if err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
+// indexSources reads the usage sources of the spans, for finding those that select a workload.
 func indexSources(ctx context.Context, snap *store.Snapshot, spans []span) (charge.SourceIndex[*span], error) {
 	byVersion := map[int64][]*span{}
 	for i := range spans {
 		byVersion[spans[i].VersionID] = append(byVersion[spans[i].VersionID], &spans[i])
 	}
 	index := charge.SourceIndex[*span]{}
-	return index, postgres.SubscriptionSources(ctx, snap.Tx, snap.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, text []byte) error {
+	err := postgres.SubscriptionSources(ctx, snap.Tx, snap.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, text []byte) error {
 		var given []v1alpha1.UsageSource
 		if err := json.Unmarshal(text, &given); err != nil {
 			return fmt.Errorf("cannot read the usage sources of version %d: %w", id, err)
@@ -65,9 +70,14 @@ func indexSources(ctx context.Context, snap *store.Snapshot, spans []span) (char
 		}
 		return nil
 	})
+	if err != nil {
+		return nil, err
+	}
+	return index, nil
 }
 
-// addSeries splits a series at the minutes in which its Subscriptions start or end.
+// addSeries adds one hour of a series. It splits the hour at the minutes in which the
+// Subscriptions that select the series start or end, so that each part has fixed payers.
 func (t *tally) addSeries(s *charge.Series, index charge.SourceIndex[*span]) error {
 	var owners []*span
 	if s.Namespace != "" {
@@ -115,8 +125,11 @@ func (t *tally) addSelection(namespace string, s charge.Selection, payers []Subs
 func (t *tally) addDeclared(ctx context.Context, l *ledger, spans []span, covered coverage) error {
 	uids := uidsOf(spans)
 	declarations, err := postgres.Declarations(ctx, t.snap.Tx, t.snap.ClusterID, uids)
-	if err != nil || len(declarations) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(declarations) == 0 {
+		return nil
 	}
 	watermarks, err := postgres.Watermarks(ctx, t.snap.Tx, t.snap.ClusterID, uids)
 	if err != nil {

@@ -17,40 +17,54 @@ import (
 // without final allocations of the snapshot's aggregation.
 func Recount(ctx context.Context, snap *store.Snapshot, period bill.Period) (map[time.Time]charge.Claims, error) {
 	hours, err := readHours(ctx, snap, period, period.To)
-	hours = slices.DeleteFunc(hours, func(h storedHour) bool { return !h.Final || h.Aggregation != snap.Aggregation })
-	if err != nil || len(hours) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	hours = slices.DeleteFunc(hours, func(h storedHour) bool { return !h.Final || h.Aggregation != snap.Aggregation })
+	byHour := map[time.Time]charge.Claims{}
+	if len(hours) == 0 {
+		return byHour, nil
 	}
 	spans, err := readFinalSpans(ctx, snap, hours)
 	if err != nil {
 		return nil, err
 	}
 	t, err := newTally(ctx, snap, store.Scope{})
-	byHour := map[time.Time]charge.Claims{}
-	for i := 0; err == nil && i < len(hours); i++ {
-		q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, First: hours[i].Hour, End: hours[i].Hour.Add(hour.Length)}
+	if err != nil {
+		return nil, err
+	}
+	for _, h := range hours {
+		q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, First: h.Hour, End: h.Hour.Add(hour.Length)}
 		q.Inline = during(spans, q.First, q.End)
 		t.claims = charge.Claims{}
 		byHour[q.First] = t.claims
-		err = postgres.ReadNamespaceTotals(ctx, snap.Tx, q, func(total postgres.Usage) { t.add(total, spans) })
+		if err := postgres.ReadNamespaceTotals(ctx, snap.Tx, q, func(total postgres.Usage) { t.add(total, spans) }); err != nil {
+			return nil, err
+		}
 	}
-	return byHour, err
+	return byHour, nil
 }
 
-// readFinalSpans is readSpans with each span cut to its final, metered hours.
+// readFinalSpans is readSpans with each span cut to the hours whose charges are final. A span
+// without a built-in meter has no hours.
 func readFinalSpans(ctx context.Context, snap *store.Snapshot, hours []storedHour) ([]span, error) {
 	spans, err := readSpans(ctx, snap, hours)
 	if err != nil {
 		return nil, err
 	}
 	watermarks, err := postgres.Watermarks(ctx, snap.Tx, snap.ClusterID, uidsOf(spans))
+	if err != nil {
+		return nil, err
+	}
 	for i := range spans {
 		s := &spans[i]
-		if end := watermarks[s.UID].Add(hour.Length); len(s.Meters) == 0 {
+		finalEnd := watermarks[s.UID].Add(hour.Length)
+		switch {
+		case len(s.Meters) == 0:
 			s.EndWindow = time.Time{}
-		} else if end.Before(s.EndWindow) {
-			s.EndWindow = end
+		case finalEnd.Before(s.EndWindow):
+			s.EndWindow = finalEnd
 		}
 	}
-	return spans, err
+	return spans, nil
 }

@@ -130,7 +130,10 @@ func Build(ctx context.Context, snap *store.Snapshot, period bill.Period, now ti
 		})
 	}
 	r.Items = t.sortedItems()
-	return r, t.err
+	if t.err != nil {
+		return Report{}, t.err
+	}
+	return r, nil
 }
 
 // sortedItems returns the items by namespace, meter and reason.

@@ -61,6 +61,9 @@ func readSpans(ctx context.Context, snap *store.Snapshot, hours []storedHour) ([
 	}
 	slices.Sort(ids)
 	offerings, err := postgres.OfferingVersions(ctx, snap.Tx, snap.ClusterID, slices.Compact(ids))
+	if err != nil {
+		return nil, err
+	}
 	terms := map[int64]charge.Terms{}
 	for _, o := range offerings {
 		terms[o.ID], _ = objects.RecordedTerms(o) // Invalid terms charge nothing, like empty ones.
@@ -73,7 +76,7 @@ func readSpans(ctx context.Context, snap *store.Snapshot, hours []storedHour) ([
 		spans[i].Payer = payer
 		payer++
 	}
-	return spans, err
+	return spans, nil
 }
 
 // during yields the spans that have an hour in [first, end).

@@ -142,25 +142,33 @@ func Summarize(ctx context.Context, snap *store.Snapshot, period bill.Period, no
 	if err := t.addCustom(ctx, l, hours, maxSummaryRows, covered); err != nil {
 		return Summary{}, err
 	}
-	// An absurd cost stays capped: an error would keep the month from being closed.
+	// t.err is ignored: a cost that overflows is reported at its cap, so that the other findings are not lost.
 	summary := Summary{Findings: t.findings()}
 	_, summary.Unchecked = covered.count()
 	summary.Hours = len(covered) - summary.Unchecked
 	return summary, nil
 }
 
-// addRecorded adds the recorded totals of all hours but those whose allocations must
-// be read. It returns the latter.
+// addRecorded adds the totals that charge runs recorded. It skips and returns the hours whose
+// allocations must be read instead: the newest hour of each finding, for its examples, and the
+// newest hours without totals, up to maxSummaryRows.
 func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recordedClaim, covered coverage) (toRead []storedHour) {
 	var rows int64
 	hasExample := findingSet{}
 	for _, h := range slices.Backward(hours) {
 		claims := slices.DeleteFunc(recorded[h.Hour], func(c recordedClaim) bool { return c.Aggregation != h.Aggregation })
 		counted := len(claims) > 0
+		read := false
 		switch {
-		case counted && h.Final && hasExample.add(claims), !counted && h.Final && rows < maxSummaryRows:
+		case h.Final && counted:
+			read = hasExample.add(claims)
+		case h.Final:
+			read = rows < maxSummaryRows
+		}
+		switch {
+		case read:
 			toRead = append(toRead, h)
-			rows = rows + h.CollectedRows
+			rows += h.CollectedRows
 			covered.add(h.Hour, true)
 		case counted:
 			for _, c := range claims {
@@ -188,7 +196,7 @@ func (e findingSet) add(claims []recordedClaim) bool {
 	before := len(e)
 	for _, c := range claims {
 		for _, l := range c.Unbilled {
-			e[findingKey{c.Meter, kindOf(l.Reason)}] = true
+			e[findingKey{meter: c.Meter, kind: kindOf(l.Reason)}] = true
 		}
 	}
 	return len(e) > before

@@ -22,7 +22,8 @@ import (
 // maxBatchHours bounds the allocations that one statement matches.
 const maxBatchHours = 24
 
-// A tally adds up leaks by meter, and by item where it reads the allocations.
+// A tally adds up leaks, the usage that is not billed exactly once. It has totals for each
+// meter, and items for the hours whose allocations or series were read.
 type tally struct {
 	snap  *store.Snapshot
 	scope store.Scope // Of the workloads.
@@ -53,14 +54,19 @@ type itemSum struct {
 
 func newTally(ctx context.Context, snap *store.Snapshot, scope store.Scope) (*tally, error) {
 	books, err := postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID)
-	return &tally{snap: snap, scope: scope, books: books, claims: charge.Claims{}, items: map[itemKey]*itemSum{}, namespaces: map[string]bool{}}, err
+	if err != nil {
+		return nil, err
+	}
+	return &tally{snap: snap, scope: scope, books: books, claims: charge.Claims{}, items: map[itemKey]*itemSum{}, namespaces: map[string]bool{}}, nil
 }
 
 // readLedger reads the custom meters and the state of their hours.
-func (t *tally) readLedger(ctx context.Context, p bill.Period) (_ *ledger, err error) {
-	if t.catalog, err = postgres.MeterCatalog(ctx, t.snap.Tx, t.snap.ClusterID); err != nil {
+func (t *tally) readLedger(ctx context.Context, p bill.Period) (*ledger, error) {
+	catalog, err := postgres.MeterCatalog(ctx, t.snap.Tx, t.snap.ClusterID)
+	if err != nil {
 		return nil, err
 	}
+	t.catalog = catalog
 	return readLedger(ctx, t.snap, t.catalog, p)
 }
 
@@ -174,8 +180,11 @@ func (t *tally) amount(m meter.Name, leaks charge.Leaks) Amount {
 		micros, err := money.Floor(cost)
 		if err != nil {
 			micros = math.MaxInt64
+			t.err = cmp.Or(t.err, err)
 		}
-		t.err = cmp.Or(t.err, err, a.Cost.Add(currency, bill.Micros(micros)))
+		if err := a.Cost.Add(currency, bill.Micros(micros)); err != nil {
+			t.err = cmp.Or(t.err, err)
+		}
 	}
 	return a
 }

@@ -18,10 +18,13 @@ import (
 // checkSums compares the sums that bills read with the charges, for the months that overlap
 // q. It prints up to maxShown differences per month and returns how many there are. A schema
 // that predates the sums passes.
-func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audit.Request, out io.Writer) (total int64, err error) {
+func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audit.Request, out io.Writer) (int64, error) {
 	readable, err := postgres.One[*bool](ctx, pool, postgres.NewQuery("find the sums of charges", "SELECT has_table_privilege(to_regclass('charge_sums'), 'SELECT')"))
-	if err != nil || readable == nil {
+	if err != nil {
 		return 0, err
+	}
+	if readable == nil {
+		return 0, nil
 	}
 	if !*readable {
 		fmt.Fprintln(out, "Sums were not checked: grant this role SELECT on all tables of the schema.")
@@ -31,14 +34,19 @@ func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audi
 	if err != nil {
 		return 0, err
 	}
-	for rest := (bill.Period{From: q.From, To: cmp.Or(q.To, time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC))}); ; {
+	var total int64
+	rest := bill.Period{From: q.From, To: cmp.Or(q.To, time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC))}
+	for {
 		month, err := postgres.NextSummedMonth(ctx, pool, clusterID, rest)
-		if err != nil || month.IsZero() {
-			return total, err
+		if err != nil {
+			return 0, err
+		}
+		if month.IsZero() {
+			return total, nil
 		}
 		differences, err := postgres.DifferingSums(ctx, pool, clusterID, uid, month)
 		if err != nil {
-			return total, err
+			return 0, err
 		}
 		for _, d := range differences[:min(len(differences), maxShown)] {
 			fmt.Fprintf(out, "sums of %s: %s %s differs from its rows: stored %s micros, charged %s\n", month, d.UID, d.Source, d.Stored, d.Charged)
@@ -46,7 +54,7 @@ func checkSums(ctx context.Context, pool *pgxpool.Pool, clusterID string, q audi
 		if len(differences) > 0 {
 			fmt.Fprintf(out, "  Bills of %s are wrong. If its rows are complete, add them up again; see docs/reference/database.md#sums.\n", month)
 		}
-		total = total + int64(len(differences))
+		total += int64(len(differences))
 		rest.From = month.End()
 	}
 }

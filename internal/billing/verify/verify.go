@@ -39,10 +39,10 @@ func Run(ctx context.Context, s audit.Settings, q Request, out io.Writer) (bool,
 		q.Now = time.Time{} // The check ends at the last run, so that a backup also passes.
 	}
 	findings, err := audit.CheckCompleteness(ctx, s, q.Request, q.Now)
-	if err == nil {
-		err = audit.WriteFindings(out, findings)
-	}
 	if err != nil {
+		return false, err
+	}
+	if err := audit.WriteFindings(out, findings); err != nil {
 		return false, err
 	}
 	if span := result.Available; result.Rows == 0 && !span.First.IsZero() {
@@ -54,10 +54,14 @@ func Run(ctx context.Context, s audit.Settings, q Request, out io.Writer) (bool,
 	fmt.Fprint(out, result.CurrencyNote())
 	_, err = fmt.Fprintf(out, "%d final rows of %d Subscriptions, %s micros in all: %d differences\n",
 		result.Rows, result.Subscriptions, result.Amount, result.Differences)
-	return result.Differences == 0 && (!q.Strict || len(findings) == 0), err
+	if err != nil {
+		return false, err
+	}
+	return result.Differences == 0 && (!q.Strict || len(findings) == 0), nil
 }
 
-// checkDerived returns the number of differences in what is derived from the charges.
+// checkDerived returns the number of differences in the stored sums and the statements, which
+// are both derived from the charges.
 func checkDerived(ctx context.Context, s audit.Settings, q audit.Request, out io.Writer) (int64, error) {
 	pool, err := postgres.NewPool(ctx, s.Database)
 	if err != nil {
@@ -69,5 +73,8 @@ func checkDerived(ctx context.Context, s audit.Settings, q audit.Request, out io
 		return 0, err
 	}
 	inStatements, err := checkStatements(ctx, pool, s, q, out)
-	return inSums + inStatements, err
+	if err != nil {
+		return 0, err
+	}
+	return inSums + inStatements, nil
 }

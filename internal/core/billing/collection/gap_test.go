@@ -18,7 +18,8 @@ func TestGap(t *testing.T) {
 	ledger := func(entries ...Entry) Ledger {
 		l := Ledger{Entries: entries}
 		if len(entries) > 0 {
-			l.First, l.LastCollected = entries[0].Hour, entries[len(entries)-1].Hour
+			l.First = entries[0].Hour
+			l.LastCollected = entries[len(entries)-1].Hour
 		}
 		return l
 	}

@@ -135,7 +135,8 @@ func Measure(s Sample, h time.Time) (Measurement, Corrections) {
 
 // clampToHour clamps t to [h, h+1h].
 func clampToHour(t, h time.Time) time.Time {
-	switch end := h.Add(hour.Length); {
+	end := h.Add(hour.Length)
+	switch {
 	case t.Before(h):
 		return h
 	case t.After(end):

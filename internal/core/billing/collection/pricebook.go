@@ -16,7 +16,8 @@ import (
 // ready and has never had valid rates.
 func CandidatePriceBooks(all []pricing.PriceBook, namespace string, activeFirst bool) []pricing.PriceBook {
 	tier := func(b pricing.PriceBook) int {
-		switch own := b.Key.Namespace == namespace; {
+		own := b.Key.Namespace == namespace
+		switch {
 		case b.Active && (own || activeFirst):
 			return 0
 		case own:
