@@ -66,6 +66,9 @@ func patchAndTransform(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespon
 	if err != nil {
 		return fmt.Errorf("cannot read the desired composed resources: %w", err)
 	}
+	if err := s.patchEnvironment(in.Environment.Patches); err != nil {
+		return err
+	}
 	for _, t := range in.Resources {
 		rendered, err := s.render(t)
 		if err != nil {
@@ -79,6 +82,26 @@ func patchAndTransform(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespon
 		return fmt.Errorf("cannot set the desired composite resource: %w", err)
 	}
 	return response.SetDesiredComposedResources(rsp, desired)
+}
+
+// patchEnvironment applies the patches in order, starting with an empty environment.
+func (s step) patchEnvironment(patches []Patch) error {
+	environment := content{}
+	for i, p := range patches {
+		var err error
+		if p.readsComposite() {
+			err = apply(p, s.xr, environment)
+		} else {
+			err = apply(p, environment, s.desired)
+		}
+		if fieldpath.IsNotFound(err) && !p.required() {
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("cannot apply the %q environment patch at index %d: %w", p.kind(), i, err)
+		}
+	}
+	return nil
 }
 
 // render returns a composed resource, or nil if a required field is missing.
@@ -105,7 +128,7 @@ func (s step) render(t Template) (*resource.DesiredComposed, error) {
 		case err == nil:
 		case !fieldpath.IsNotFound(err):
 			return nil, fmt.Errorf("cannot render composed resource %q %q patch at index %d: %w", t.Name, p.kind(), i, err)
-		case p.required() && p.toComposed() && !exists:
+		case p.required() && p.readsComposite() && !exists:
 			response.Warning(s.rsp, fmt.Errorf("not adding new composed resource %q to desired state because %q patch at index %d has 'policy.fromFieldPath: Required': %w", t.Name, p.kind(), i, err))
 			return nil, nil //nolint:nilnil // Skipping the resource is not an error.
 		case p.required():
@@ -119,7 +142,7 @@ func (s step) render(t Template) (*resource.DesiredComposed, error) {
 // resource exists.
 func (s step) patch(p Patch, observed resource.ObservedComposed, rendered *resource.DesiredComposed) error {
 	switch {
-	case p.toComposed():
+	case p.readsComposite():
 		return apply(p, s.xr, rendered.Resource.Object)
 	case observed.Resource != nil:
 		return apply(p, observed.Resource.Object, s.desired)

@@ -213,6 +213,39 @@ func TestPatches(t *testing.T) {
 	}
 }
 
+func TestEnvironment(t *testing.T) {
+	cases := map[string]struct {
+		reason, patches string
+		want            stepResult
+	}{
+		"Copy": {
+			reason:  "A value passes from the observed composite to the desired one.",
+			patches: "[{fromFieldPath: spec.team, toFieldPath: a}, {type: ToCompositeFieldPath, fromFieldPath: a, toFieldPath: status.team}]",
+			want:    stepResult{Composite: map[string]any{"status": map[string]any{"team": "web"}}},
+		},
+		"OptionalMissing": {
+			reason:  "A missing optional field is skipped.",
+			patches: "[{fromFieldPath: spec.none, toFieldPath: a}, {type: ToCompositeFieldPath, fromFieldPath: a, toFieldPath: status.team}]",
+		},
+		"RequiredMissing": {
+			reason:  "A missing required field is fatal.",
+			patches: "[{fromFieldPath: spec.none, policy: {fromFieldPath: Required}}]",
+			want:    stepResult{Fatal: `cannot apply the "FromCompositeFieldPath" environment patch at index 0: spec.none: no such field`},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			got := run(t, &fnv1.RunFunctionRequest{
+				Input:    input(t, "environment: {patches: "+tc.patches+"}\nresources: [{name: a, base: {kind: A}}]"),
+				Observed: &fnv1.State{Composite: &fnv1.Resource{Resource: object(t, tenant)}},
+			})
+			if diff := cmp.Diff(tc.want, got, sorted, cmpopts.IgnoreFields(stepResult{}, "Composed")); diff != "" {
+				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+		})
+	}
+}
+
 func TestTransforms(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
@@ -389,7 +422,7 @@ func TestFilter(t *testing.T) {
 func TestInvalidInput(t *testing.T) {
 	cases := map[string]struct{ reason, rest, want string }{
 		"NoResources":  {reason: "At least one resource is required.", want: "resources is required", rest: "resources: []"},
-		"Environment":  {reason: "Unsupported features are rejected.", want: `unknown field "environment"`, rest: "environment: {}\nresources: [{name: a, base: {kind: A}}]"},
+		"Environment":  {reason: "Upstream rejects patch sets in the environment.", want: "patch sets are not allowed", rest: "environment: {patches: [{type: PatchSet, patchSetName: b}]}\nresources: [{name: a, base: {kind: A}}]"},
 		"Condition":    {reason: "Upstream does not support conditions.", want: `unknown field "condition"`, rest: "condition: {expression: 'true'}\nresources: [{name: a, base: {kind: A}}]"},
 		"NoBase":       {reason: "Unsupported features are rejected.", want: "name and base are required", rest: "resources: [{name: a}]"},
 		"MergePolicy":  {reason: "Unsupported features are rejected.", want: `unknown field "toFieldPath"`, rest: "resources: [{name: a, base: {kind: A}, patches: [{fromFieldPath: a, policy: {toFieldPath: MergeObjects}}]}]"},

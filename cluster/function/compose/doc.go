@@ -6,9 +6,9 @@
 // The input selects the step: Resources (pt.fn.crossplane.io/v1beta1) patches and
 // transforms, and Filters (cel.fn.crossplane.io/v1beta1) removes composed resources.
 // A step without input detects readiness, which is deprecated: use function-auto-ready.
-// Unsupported features (environments, conditions, connection details, resources
-// without a base, merge policies) are rejected, because ignoring them would differ
-// from upstream.
+// Unsupported features (patches between a resource and the environment, conditions,
+// connection details, resources without a base, merge policies) are rejected, because
+// ignoring them would differ from upstream. The environment starts empty in each step.
 //
 // Tests cover these upstream behaviors:
 //

@@ -27,6 +27,14 @@ type Resources struct {
 	Kind       string     `json:"kind"`
 	PatchSets  []PatchSet `json:"patchSets"`
 	Resources  []Template `json:"resources"`
+
+	Environment Environment `json:"environment"`
+}
+
+// An Environment holds the patches that run before any resource is rendered. They copy
+// from the observed composite to a scratch object, or from there to the desired composite.
+type Environment struct {
+	Patches []Patch `json:"patches"`
 }
 
 // A PatchSet is a list of patches that several resources share.
@@ -91,8 +99,8 @@ func (p Patch) to() string {
 
 func (p Patch) required() bool { return p.Policy != nil && p.Policy.FromFieldPath == required }
 
-// toComposed reports whether the patch writes to the composed resource.
-func (p Patch) toComposed() bool {
+// readsComposite reports whether the patch copies from the composite rather than to it.
+func (p Patch) readsComposite() bool {
 	return p.kind() == fromComposite || p.kind() == combineFromComposite
 }
 
@@ -111,7 +119,22 @@ func decode(input *structpb.Struct) (*Resources, error) {
 	if in.APIVersion != "pt.fn.crossplane.io/v1beta1" || in.Kind != "Resources" {
 		return nil, fmt.Errorf("cannot read input of %s %s: want pt.fn.crossplane.io/v1beta1 Resources", in.APIVersion, in.Kind)
 	}
+	if err := in.Environment.validate(); err != nil {
+		return nil, err
+	}
 	return in, in.expand()
+}
+
+func (e Environment) validate() error {
+	for i, p := range e.Patches {
+		if p.kind() == patchSet {
+			return fmt.Errorf("environment patch %d: patch sets are not allowed", i)
+		}
+		if err := p.validate(); err != nil {
+			return fmt.Errorf("environment patch %d: %w", i, err)
+		}
+	}
+	return nil
 }
 
 // expand inlines patch sets into the templates and validates the patches.

@@ -15,6 +15,12 @@ spec:
       input:
         apiVersion: pt.fn.crossplane.io/v1beta1
         kind: Resources
+        # Make the status write conditional on the version that Crossplane read. Otherwise
+        # a stale read of the Customer briefly reverts its Ready condition.
+        environment:
+          patches:
+            - {type: FromCompositeFieldPath, fromFieldPath: metadata.resourceVersion, toFieldPath: resourceVersion}
+            - {type: ToCompositeFieldPath, fromFieldPath: resourceVersion, toFieldPath: metadata.resourceVersion}
         resources:
           - name: account
             base:
