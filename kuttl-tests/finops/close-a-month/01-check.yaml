@@ -13,3 +13,5 @@ commands:
       "$HARNESS" costjob $NAMESPACE/month-close $at
       conditions costjob/month-close MonthClosed=False/CloseBlocked
       "$HARNESS" costjob finops-operator-system/charges-hourly $at
+  # Active since March 3, the Subscription owes the 28 fees of March 4 to 31.
+  - script: kubectl finops close --database --period last-month --dry-run | grep -F ' 280.00 EUR'

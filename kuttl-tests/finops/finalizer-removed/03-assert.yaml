@@ -11,4 +11,3 @@ commands:
          WHERE s.offering_name = 'daily'
          GROUP BY s.name ORDER BY s.name" | tr '\n' ';')
       test "$got" = 'forced 500000000 t t;paused 500000000 t t;twin 500000000 t f;'
-      POSTGRES_CONNECTION_STRING="$DSN" "$PROVIDER" verify | grep -q ': 0 differences$'

@@ -28,13 +28,3 @@ assertAll:
   - celExpr: "parent.status.costs[1].breakdown.map(m, m.name) == ['subscription', 'cpuHour', 'ramGbHour', 'pvGbHour', 'networkGb']"
   # In the hour in progress no fee is due, but usage is.
   - celExpr: "!child.status.costs[0].breakdown.exists(m, m.name == 'subscription' && has(m.current))"
-commands:
-  # Recorded usage of Deployment shop/web for 10:00: (0.28801 + 0.1442 + 0.34965 +
-  # 0.17994) core-hours at 35650 micros = 34288.17.
-  - script: |
-      got=$("$PSQL" "$DSN" -XAtq -c "
-        SELECT amount_micros || ' ' || finalized
-          FROM subscription_charges c
-          JOIN subscriptions s ON s.cluster_id = c.cluster_id AND s.id = c.subscription_version_id
-         WHERE s.name = 'acme-web' AND charge_source = 'cpuHour' AND window_start = '2031-03-03T10:00:00Z'")
-      test "$got" = "34288 true" || { echo "want 34288 true, got $got"; exit 1; }

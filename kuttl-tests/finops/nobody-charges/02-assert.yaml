@@ -11,8 +11,3 @@ commands:
          GROUP BY s.name ORDER BY s.name" | tr '\n' ';')
       want='acme-web 250000 t t;'
       test "$got" = "$want" || { printf 'want %s\ngot  %s\n' "$want" "$got"; exit 1; }
-  # Recomputing the final charges gives the stored amounts.
-  - script: |
-      export POSTGRES_CONNECTION_STRING="$DSN"
-      "$PROVIDER" verify
-      "$PROVIDER" verify | grep -q ': 0 differences$'

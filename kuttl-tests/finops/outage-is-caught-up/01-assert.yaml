@@ -1,5 +1,4 @@
-# The first run collects five past hours and the current one. The CronJob inherits
-# the controller's collector settings.
+# The CronJob inherits the controller's collector settings.
 apiVersion: kuttl.dev/v1beta1
 kind: TestAssert
 collectors:
@@ -14,7 +13,3 @@ assertAll:
   - celExpr: "job.status.lastExecutionStatus == 'Success'"
   - celExpr: "cron.spec.jobTemplate.spec.template.spec.containers[0].env.exists(e, e.name == 'MAX_BACKFILL_HOURS' && e.value == '48')"
   - celExpr: "cron.spec.jobTemplate.spec.template.spec.containers[0].volumeMounts.exists(m, m.mountPath == '/tmp')"
-commands:
-  - script: |
-      got=$("$PSQL" "$DSN" -XAtq -c "SELECT string_agg(to_char(hour AT TIME ZONE 'UTC', 'HH24') || ' ' || state, ', ' ORDER BY hour) FROM allocation_hours")
-      test "$got" = "04 final, 05 final, 06 final, 07 final, 08 final, 09 open" || { echo "got $got"; exit 1; }

@@ -17,3 +17,7 @@ commands:
       grep '"pinnedBy":"clock"' ${LOGS}/allocations-now.log
       # The replay server applies each shard's namespace filter.
       if grep 'OpenCost ignores the namespace filter' ${LOGS}/allocations-now.log; then exit 1; fi
+  # Hours 22 (sharded) and 16 (unsharded) replay the same recording, so their rows match.
+  - script: |
+      rows() { "$PSQL" "$DSN" -XAtq -c "SELECT name, cpu_core_usage_avg, ram_bytes_usage_avg, pv_byte_hours, minutes FROM provider_allocations WHERE hour = '2031-03-03T$1:00:00Z' AND is_finalized ORDER BY namespace, name"; }
+      test -n "$(rows 16)" && test "$(rows 16)" = "$(rows 22)" || { rows 16 >&2; echo --; rows 22; exit 1; }

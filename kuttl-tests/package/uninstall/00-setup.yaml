@@ -11,3 +11,5 @@ commands:
       kubectl wait --for=condition=Ready subscriptions.finops.stakater.com --all -A --timeout=240s
       "$HARNESS" next-hour
       "$HARNESS" next-hour
+  - script: |
+      [ "$("$PSQL" "$DSN" -Atc "SELECT count(*) FROM subscription_charges WHERE finalized")" -ge 2 ]

@@ -1,5 +1,5 @@
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   - script: |
       set -e

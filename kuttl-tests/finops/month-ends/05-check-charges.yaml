@@ -1,7 +1,7 @@
 # April's charges are three hourly ticks, the last ending at 02:20, and a full
 # month charged in advance to its last hour. Verify all charges and explain one.
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -c "

@@ -1,5 +1,5 @@
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   # In hour 22, each of the two web pods has an app that requests 0.5 cores and 512 MiB,
   # and a proxy that requests 0.1 cores and 128 MiB. Only the proxies use more CPU than

@@ -1,7 +1,7 @@
 # The charges remain. The monthly fee is prorated over the rest of March, using
 # the fixed month length.
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -c "

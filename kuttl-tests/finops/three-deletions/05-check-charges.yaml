@@ -1,6 +1,6 @@
 # Only one tick is charged: minPeriods adds no charges.
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -c "

@@ -1,11 +1,6 @@
 # No hour is in doubt, and each of the 65 hours from 10:00 on has a final CPU charge.
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
-collectors:
-  - type: command
-    command: kubectl get finops -A -o yaml
-  - type: command
-    command: tail -n 60 ${LOGS}/controller.log
+kind: TestStep
 commands:
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -c "SELECT (SELECT count(doubt) FROM allocation_hours), count(DISTINCT window_start) FROM subscription_charges

@@ -1,7 +1,7 @@
 # The final charges are five ticks, the last (12:20 to 13:20) in full and in
 # advance, and five hours of usage, the last up to the deletion.
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   - script: |
       got=$("$PSQL" "$DSN" -XAtq -F' ' -c "

@@ -1,6 +1,6 @@
 # 28 fees of 1.00, less the credit of 1.50.
 apiVersion: kuttl.dev/v1beta1
-kind: TestAssert
+kind: TestStep
 commands:
   - script: |
       set -eu

@@ -1,0 +1,8 @@
+# Recomputing the final charges gives the stored amounts.
+apiVersion: kuttl.dev/v1beta1
+kind: TestStep
+commands:
+  - script: |
+      export POSTGRES_CONNECTION_STRING="$DSN"
+      "$PROVIDER" verify
+      "$PROVIDER" verify | grep -q ': 0 differences$'
