@@ -88,7 +88,7 @@ has_lines() {
   actual=$1
   shift
   for want in "$@"; do
-    printf '%s\n' "$actual" | grep -Eq -- "$want" || { printf 'want: %s\ngot:\n%s\n' "$want" "$actual"; return 1; }
+    printf '%s\n' "$actual" | grep -Eq -- "$want" || { printf 'got:\n%s\nwant: %s\n' "$actual" "$want"; return 1; }
   done
 }
 

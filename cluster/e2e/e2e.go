@@ -214,18 +214,35 @@ func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 			var output bytes.Buffer
 			began := time.Now()
 			failed[i] = r.runCase(ctx, s, &output)
+			shown := output.String()
+			if failed[i] != nil {
+				shown = r.saveOutput(s, shown)
+			}
 			show.Lock()
 			defer show.Unlock()
 			if failed[i] == nil {
 				passed++
 			}
-			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s\n", s, &output, outcome(failed[i]), s, time.Since(began).Round(time.Second))
+			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s\n", s, shown, outcome(failed[i]), s, time.Since(began).Round(time.Second))
 		})
 	}
 	running.Wait()
 	bad := slices.DeleteFunc(failed, func(err error) bool { return err == nil })
 	_, _ = fmt.Fprintf(r.Out, "reports are in %s\n%d passed, %d failed\n", r.reports(), passed, len(bad))
 	return errors.Join(bad...)
+}
+
+// saveOutput writes a failed test case's output beside its report, and returns the text
+// to print in its place: the file's path, or the output itself if it cannot be saved.
+func (r *run) saveOutput(s testCase, output string) string {
+	if output == "" {
+		return ""
+	}
+	path := filepath.Join(r.reports(), s.suite+"-"+s.name+".log")
+	if err := os.WriteFile(path, []byte(output), 0o600); err != nil {
+		return fmt.Sprintf("%scannot save the output: %v\n", output, err)
+	}
+	return "the full output is in " + path + "\n"
 }
 
 func outcome(err error) string {

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"context"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -30,5 +31,29 @@ func TestSummary(t *testing.T) {
 				t.Errorf("runAll() = %v with output %q, want suffix %q", err, &out, tc.want)
 			}
 		})
+	}
+}
+
+func TestSaveOutput(t *testing.T) {
+	r := run{Options: Options{WorkDir: t.TempDir(), On: OnControlPlane}}
+	s := testCase{suite: "a", name: "x"}
+	if got := r.saveOutput(s, failedRun); !strings.HasPrefix(got, failedRun) {
+		t.Errorf("without a reports directory, saveOutput() = %q, want the output", got)
+	}
+
+	path := filepath.Join(r.WorkDir, "_output", "reports", "controlplane", "a-x.log")
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	want := "the full output is in " + path + "\n"
+	if got := r.saveOutput(s, failedRun); got != want {
+		t.Errorf("saveOutput() = %q, want %q", got, want)
+	}
+	saved, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if string(saved) != failedRun {
+		t.Errorf("saved %q, want %q", saved, failedRun)
 	}
 }

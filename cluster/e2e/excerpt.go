@@ -6,15 +6,18 @@ import (
 	"strings"
 )
 
-// excerptLines limits each of the two parts of a failure's excerpt.
-const excerptLines = 25
+// These limits make a failure's excerpt fit a screen.
+const (
+	excerptLines = 15  // For each of its two parts.
+	excerptWidth = 300 // Characters per line.
+)
 
 // logPrefix starts kuttl's log lines, as in "logger.go:42: 10:00:00 | case/1-step | ".
 var logPrefix = regexp.MustCompile(`^\s*\w+\.go:\d+: (\d\d:\d\d:\d\d \| [^|]*\| )?`)
 
 // failureExcerpt returns the failed step's last output and kuttl's errors, or the
 // last lines if no step failed. It omits the diagnostics and events that kuttl
-// prints around the errors, which can fill all that a CI system keeps of a log.
+// prints around the errors.
 func failureExcerpt(output string) string {
 	lines := strings.Split(strings.TrimSpace(output), "\n")
 	step, rest := splitAt(lines, "| collecting log output", "| test step failed", ": failed in step")
@@ -30,10 +33,19 @@ func failureExcerpt(output string) string {
 	var text strings.Builder
 	for _, line := range slices.Concat(shorten(dropRetries(step)), shorten(reasons)) {
 		if line != "" {
-			text.WriteString("\n    " + logPrefix.ReplaceAllString(line, ""))
+			text.WriteString("\n    " + truncate(logPrefix.ReplaceAllString(line, "")))
 		}
 	}
 	return text.String()
+}
+
+// truncate removes the middle of a long line. An error's cause is usually at its end.
+func truncate(line string) string {
+	runes := []rune(line)
+	if len(runes) <= excerptWidth {
+		return line
+	}
+	return string(runes[:excerptWidth/2]) + " ... " + string(runes[len(runes)-excerptWidth/2:])
 }
 
 // splitAt splits lines before the first one that contains any of the markers.

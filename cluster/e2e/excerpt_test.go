@@ -43,6 +43,10 @@ func TestFailureExcerpt(t *testing.T) {
     running command: [check]
     got 42`},
 		"NoOutput": {"", ""},
+		"LongLine": {
+			"start" + strings.Repeat("µ", 10000) + "cause",
+			"\n    start" + strings.Repeat("µ", 145) + " ... " + strings.Repeat("µ", 145) + "cause",
+		},
 		"LongOutputBeforeKuttl": {
 			"first\n" + strings.Repeat("x\n", 100) + "last\n",
 			"\n    first\n    ..." + strings.Repeat("\n    x", excerptLines-1) + "\n    last",

@@ -25,8 +25,8 @@ var e2eCommand = command{
   named         the existing cluster in FINOPS_TEST_KUBECONFIG; only non-disruptive
                 test cases run unless --suite selects others
 
-JUnit reports are written to _output/reports. The logs of a failed test case are
-kept, and the error gives their location.`,
+JUnit reports and the full output of failed test cases are written to _output/reports.
+The error has an excerpt, and the location of the test case's logs.`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
 		on := flags.String("on", "", "`environment`: controlplane, node or named (default named if FINOPS_TEST_KUBECONFIG is set, else controlplane)")
 		selected := flags.String("suite", "", "run only these comma-separated `suites or test cases`, such as finops, first-bill or finops/first-bill")
