@@ -156,7 +156,7 @@ func summarize(lines []series) string {
 	last := lines[0].samples[0].time
 	for _, s := range lines {
 		names[s.labels] = true
-		count = count + len(s.samples)
+		count += len(s.samples)
 		first = min(first, s.samples[0].time)
 		last = max(last, s.samples[len(s.samples)-1].time)
 	}

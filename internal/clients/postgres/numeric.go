@@ -96,8 +96,8 @@ func decodeNumeric(into *charge.Scaled, value []byte) {
 	for i := 0; i < count; {
 		var chunk, shift int64 = 0, 1 // Four digits fit into an int64.
 		for end := min(i+4, count); i < end; i++ {
-			chunk = chunk * 10_000
-			shift = shift * 10_000
+			chunk *= 10_000
+			shift *= 10_000
 			if 2*i < len(digits) {
 				chunk += int64(binary.BigEndian.Uint16(digits[2*i:]))
 			}

@@ -48,7 +48,7 @@ func (cfg Config) converged(ctx context.Context) ([]string, error) {
 		if quiet++; !maps.Equal(last, now) {
 			last = now
 			quiet = 0
-			changes = changes + 1
+			changes++
 		}
 		if quiet < cfg.QuietPolls {
 			return []string{fmt.Sprintf("Convergence: objects were unchanged for only %d of %d polls", quiet, cfg.QuietPolls)}, nil

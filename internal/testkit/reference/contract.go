@@ -260,7 +260,7 @@ func (s *settlement) credits(all []Term) {
 			for j := range i {
 				if subset>>j&1 == 1 {
 					set = append(set, credits[j])
-					paid = paid + draws[j]
+					paid += draws[j]
 				}
 			}
 			draw = min(draw, s.covered(set)-paid)

@@ -29,8 +29,8 @@ func (d *digest) Write(p []byte) (int, error) {
 		}
 		d.currentRow = crc32.Update(d.currentRow, crc32.IEEETable, bytes.TrimRight(line, "\r\n"))
 		if complete {
-			d.rows = d.rows + 1
-			d.sum = d.sum + int64(d.currentRow)
+			d.rows++
+			d.sum += int64(d.currentRow)
 			d.currentRow = 0
 		}
 	}

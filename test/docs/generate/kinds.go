@@ -91,10 +91,10 @@ func fieldRows(path string, object extv1.JSONSchemaProps, conditionsPage string)
 		switch {
 		case field.Items != nil:
 			field = *field.Items.Schema
-			full = full + "[]"
+			full += "[]"
 		case field.AdditionalProperties != nil && field.AdditionalProperties.Schema != nil:
 			field = *field.AdditionalProperties.Schema
-			full = full + ".*"
+			full += ".*"
 		}
 		rows = append(rows, fieldRows(full+".", field, conditionsPage)...)
 	}

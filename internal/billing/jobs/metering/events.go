@@ -59,8 +59,8 @@ func (o *outcome) fail(h time.Time, err error) {
 }
 
 func (o *outcome) add(before postgres.MeasuredHour, after *measuredHour) {
-	o.hours = o.hours + 1
-	o.rows = o.rows + after.Rows
+	o.hours++
+	o.rows += after.Rows
 	for _, r := range after.Rechecked {
 		if r.Unbilled {
 			o.late = append(o.late, r.Hour)

@@ -192,8 +192,8 @@ func change(opening, closing balance) [2]balance {
 	opening.amount = -opening.amount
 	opening.provisional = -opening.provisional
 	if opening.version == closing.version && opening.currency == closing.currency {
-		closing.amount = closing.amount + opening.amount
-		closing.provisional = closing.provisional + opening.provisional
+		closing.amount += opening.amount
+		closing.provisional += opening.provisional
 		return [2]balance{closing}
 	}
 	return [2]balance{opening, closing}

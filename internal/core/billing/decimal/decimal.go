@@ -316,7 +316,7 @@ func canonical(coefficient *big.Int, exponent int32) Decimal {
 			break
 		}
 		coefficient = quotient
-		exponent = exponent + 1
+		exponent++
 	}
 	if coefficient.IsInt64() {
 		return Decimal{small: coefficient.Int64(), exponent: exponent}
@@ -327,8 +327,8 @@ func canonical(coefficient *big.Int, exponent int32) Decimal {
 // canonicalSmall is like canonical for a 64-bit coefficient.
 func canonicalSmall(coefficient int64, exponent int32) Decimal {
 	for exponent < 0 && coefficient%10 == 0 {
-		coefficient = coefficient / 10
-		exponent = exponent + 1
+		coefficient /= 10
+		exponent++
 	}
 	return Decimal{small: coefficient, exponent: exponent}
 }

@@ -70,7 +70,7 @@ func (f *Finding) Add(other Finding) {
 		f.Example = other.Example
 	}
 	f.Amount = f.Amount.Add(other.Amount)
-	f.Series = f.Series + other.Series
+	f.Series += other.Series
 }
 
 // String names the workload, as in shop/web-1.
@@ -133,7 +133,7 @@ func rows[T any](t *table, items []T, key func(T) *Key, add func(T, *Row) error,
 			if row.Total.Cmp(maxTotal) >= 0 {
 				return Summary{}, fmt.Errorf("the usage of %s has more than %d digits; divide it in the query", row.Key, decimal.MaxDigits-1)
 			}
-			t.summary.Rows = t.summary.Rows + 1
+			t.summary.Rows++
 			t.summary.Total = t.summary.Total.Add(row.Total)
 			if err := yield(&row); err != nil {
 				return Summary{}, err

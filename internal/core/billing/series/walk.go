@@ -104,7 +104,7 @@ func (w *walk) reset(s Sample) {
 }
 
 func (w *walk) begin(at int64) {
-	w.epoch = w.epoch + 1
+	w.epoch++
 	w.epochAt = at
 }
 

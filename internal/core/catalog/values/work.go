@@ -62,7 +62,7 @@ func length(value reflect.Value) int {
 func shape(value reflect.Value) (nodes, depth int) {
 	for part := range parts(value) {
 		n, d := shape(part)
-		nodes = nodes + n
+		nodes += n
 		depth = max(depth, d)
 	}
 	return nodes + 1, depth + 1
