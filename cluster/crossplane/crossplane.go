@@ -259,10 +259,11 @@ func (c *Crossplane) writeSecret(ctx context.Context, name, dir string) error {
 // run starts a program as a ServiceAccount, or as admin if account is empty.
 func (c *Crossplane) run(account, name, path string, args []string) error {
 	p, err := process.Start(process.Spec{Name: name, Path: path, Args: args, LogDir: c.options.Dir, Env: c.environment(account)})
-	if err == nil {
-		c.processes = append(c.processes, p)
+	if err != nil {
+		return err
 	}
-	return err
+	c.processes = append(c.processes, p)
+	return nil
 }
 
 func (c *Crossplane) environment(account string, more ...string) []string {

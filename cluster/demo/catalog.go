@@ -85,10 +85,11 @@ func (d *catalogDemo) start(ctx context.Context) error {
 	d.Catalog, err = installation.StartCatalog(ctx, installation.CatalogOptions{
 		Root: d.project.Root, Dir: d.dir, Binary: binary, Flags: []string{"--settle=500ms"}, Progress: indented{d.out},
 	})
-	if err == nil {
-		d.printf("Kubernetes, the catalog controller and an OCI registry (REGISTRY=%s) are running on loopback.", d.Registry.Address)
+	if err != nil {
+		return err
 	}
-	return err
+	d.printf("Kubernetes, the catalog controller and an OCI registry (REGISTRY=%s) are running on loopback.", d.Registry.Address)
+	return nil
 }
 
 func (d *catalogDemo) perform(ctx context.Context, a action) error {

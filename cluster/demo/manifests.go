@@ -21,11 +21,11 @@ func render(name string, month time.Time) ([]byte, error) {
 		"year": func(text string) string { return strings.ReplaceAll(text, "YYYY", month.Format("2006")) },
 		"day":  func(n int) string { return month.AddDate(0, 0, n).Format(time.RFC3339) },
 	}).ParseFS(manifests, "manifests/"+name)
-	var text bytes.Buffer
-	if err == nil {
-		err = t.Execute(&text, struct{ Tenants []customer }{customers})
-	}
 	if err != nil {
+		return nil, fmt.Errorf("cannot render %s: %w", name, err)
+	}
+	var text bytes.Buffer
+	if err := t.Execute(&text, struct{ Tenants []customer }{customers}); err != nil {
 		return nil, fmt.Errorf("cannot render %s: %w", name, err)
 	}
 	return text.Bytes(), nil

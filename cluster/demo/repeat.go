@@ -55,8 +55,11 @@ func (d *demo) fingerprints(ctx context.Context) ([]fingerprint, error) {
 	}
 	var all []fingerprint
 	err := d.Psql.Rows(ctx, &all, "SELECT rows, sum FROM ("+strings.Join(parts, " UNION ALL ")+") AS t ORDER BY n")
-	if err == nil && len(all) != len(tables) {
-		err = fmt.Errorf("cannot compare the tables: got %d fingerprints, want %d", len(all), len(tables))
+	if err != nil {
+		return nil, err
 	}
-	return all, err
+	if len(all) != len(tables) {
+		return nil, fmt.Errorf("cannot compare the tables: got %d fingerprints, want %d", len(all), len(tables))
+	}
+	return all, nil
 }

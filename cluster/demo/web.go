@@ -41,8 +41,11 @@ type web struct {
 func (d *demo) startWeb(ctx context.Context) error {
 	w := &web{api: billingapi.New(d.Product, d.Product.Now), spec: d.pluginSpec}
 	d.web = w
-	if _, err := w.api.StartProcess(ctx); err != nil || !d.hasPlugin() {
+	if _, err := w.api.StartProcess(ctx); err != nil {
 		return err
+	}
+	if !d.hasPlugin() {
+		return nil
 	}
 	if err := w.startPage(ctx); err != nil {
 		return err
@@ -104,8 +107,11 @@ func (w *web) startPage(ctx context.Context) error {
 func (w *web) restart(ctx context.Context) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if err := w.api.Restart(ctx); err != nil || w.page == nil {
+	if err := w.api.Restart(ctx); err != nil {
 		return err
+	}
+	if w.page == nil {
+		return nil
 	}
 	return w.startPage(ctx)
 }

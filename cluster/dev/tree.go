@@ -30,21 +30,28 @@ func scan(root string) (tree, error) {
 			if errors.Is(err, os.ErrNotExist) {
 				return nil // Editors create and remove temporary files.
 			}
-			if err != nil || entry.IsDir() {
+			if err != nil {
 				return err
 			}
+			if entry.IsDir() {
+				return nil
+			}
 			name, err := filepath.Rel(root, path)
-			if err != nil || !affectsProvider(name) {
+			if err != nil {
 				return err
+			}
+			if !affectsProvider(name) {
+				return nil
 			}
 			info, err := entry.Info()
 			if errors.Is(err, os.ErrNotExist) {
 				return nil
 			}
-			if err == nil {
-				t[name] = stamp{info.Size(), info.ModTime()}
+			if err != nil {
+				return err
 			}
-			return err
+			t[name] = stamp{info.Size(), info.ModTime()}
+			return nil
 		})
 		if err != nil {
 			return nil, fmt.Errorf("cannot scan for changes: %w", err)

@@ -103,11 +103,10 @@ func Write(file, reference string, img v1.Image) (err error) {
 			_ = os.Remove(out.Name())
 		}
 	}()
-	err = errors.Join(tarball.Write(tag, img, out), out.Chmod(0o644), out.Close())
-	if err == nil {
-		err = os.Rename(out.Name(), file)
+	if err := errors.Join(tarball.Write(tag, img, out), out.Chmod(0o644), out.Close()); err != nil {
+		return fmt.Errorf("cannot write image %q to %q: %w", reference, file, err)
 	}
-	if err != nil {
+	if err := os.Rename(out.Name(), file); err != nil {
 		return fmt.Errorf("cannot write image %q to %q: %w", reference, file, err)
 	}
 	return nil

@@ -23,7 +23,10 @@ func Self() (Owner, error) {
 		return Owner{}, err
 	}
 	namespace, err := namespace()
-	return Owner{os.Getpid(), started, namespace}, err
+	if err != nil {
+		return Owner{}, err
+	}
+	return Owner{os.Getpid(), started, namespace}, nil
 }
 
 // ParseOwner parses the output of Owner.String.

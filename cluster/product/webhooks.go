@@ -37,7 +37,10 @@ type Webhooks struct {
 // NewWebhooks picks a port that stays free across controller restarts.
 func NewWebhooks(certificates string, ca []byte) (*Webhooks, error) {
 	port, err := process.NonEphemeralPort()
-	return &Webhooks{Port: port, Certificates: certificates, CA: ca}, err
+	if err != nil {
+		return nil, err
+	}
+	return &Webhooks{Port: port, Certificates: certificates, CA: ca}, nil
 }
 
 // Register applies the shipped configuration with the local URL and waits until it

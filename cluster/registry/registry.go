@@ -53,7 +53,10 @@ type Server struct {
 // network access, so call it once before entering a network namespace.
 func Install(ctx context.Context, progress io.Writer) (string, error) {
 	box, err := toolbox.Install(ctx, program, progress)
-	return box.Path(program), err
+	if err != nil {
+		return "", err
+	}
+	return box.Path(program), nil
 }
 
 // Start starts an empty registry on a free port.

@@ -50,7 +50,8 @@ func parseFilter(text string) (filter, error) {
 			break
 		}
 		var more bool
-		if rest, more = strings.CutPrefix(rest, "+"); !more || rest == "" {
+		rest, more = strings.CutPrefix(rest, "+")
+		if !more || rest == "" {
 			return nil, fmt.Errorf("cannot read filter %q: want a condition after a plus, got %q", text, after)
 		}
 	}

@@ -248,11 +248,12 @@ func (b *Testbed) startPostgres(ctx context.Context, parts Parts) (err error) {
 	if parts.Node {
 		options.Address = node.Network
 	}
-	if b.postgres, err = postgres.Start(ctx, options); err == nil {
-		b.DSN = b.postgres.DSN()
-		b.Psql = b.postgres.Binaries.Path("psql")
+	if b.postgres, err = postgres.Start(ctx, options); err != nil {
+		return err
 	}
-	return err
+	b.DSN = b.postgres.DSN()
+	b.Psql = b.postgres.Binaries.Path("psql")
+	return nil
 }
 
 func (b *Testbed) startCluster(ctx context.Context, root string, parts Parts, progress io.Writer) (err error) {
@@ -302,10 +303,11 @@ func (b *Testbed) startReplay(parts Parts) error {
 	if parts.Node {
 		host = node.Address
 	}
-	if b.replay, err = replay.Serve(net.JoinHostPort(host, "0"), handler); err == nil {
-		b.OpenCost = b.replay.URL
+	if b.replay, err = replay.Serve(net.JoinHostPort(host, "0"), handler); err != nil {
+		return err
 	}
-	return err
+	b.OpenCost = b.replay.URL
+	return nil
 }
 
 func (b *Testbed) startPrometheus(ctx context.Context, parts Parts) (err error) {
@@ -316,10 +318,11 @@ func (b *Testbed) startPrometheus(ctx context.Context, parts Parts) (err error) 
 	if parts.Node {
 		o.Host = node.Address
 	}
-	if b.prometheus, err = prometheus.Start(ctx, o); err == nil {
-		b.Prometheus = b.prometheus.URL
+	if b.prometheus, err = prometheus.Start(ctx, o); err != nil {
+		return err
 	}
-	return err
+	b.Prometheus = b.prometheus.URL
+	return nil
 }
 
 // inParallel runs the functions concurrently and joins their errors.

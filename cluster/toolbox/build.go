@@ -61,7 +61,10 @@ func (s set) entryName(ctx context.Context, root string) (string, error) {
 		return "", err
 	}
 	key, err := cacheKey(module, version, s.flags)
-	return s.name + "-" + key, err
+	if err != nil {
+		return "", err
+	}
+	return s.name + "-" + key, nil
 }
 
 // build compiles the set into dir.

@@ -37,8 +37,11 @@ func Unpack(ctx context.Context, trees ...Tree) (string, error) {
 	var content []string
 	for _, tree := range trees {
 		err := fs.WalkDir(tree.Files, ".", func(path string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() {
+			if err != nil {
 				return err
+			}
+			if entry.IsDir() {
+				return nil
 			}
 			text, err := fs.ReadFile(tree.Files, path)
 			content = append(content, filepath.Join(tree.Dir, path), string(text))

@@ -59,10 +59,11 @@ func printResponse(request func(ctx context.Context, server string) (string, err
 	return func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, _ []string) error {
 			response, err := request(ctx, os.Getenv(control.Variable))
-			if err == nil {
-				fmt.Println(response)
+			if err != nil {
+				return err
 			}
-			return err
+			fmt.Println(response)
+			return nil
 		}
 	}
 }

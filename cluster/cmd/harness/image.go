@@ -50,10 +50,11 @@ func defineBuild(flags *flag.FlagSet, pattern func() string, do build) func(cont
 			file = filepath.Join(root, "_output", fmt.Sprintf(pattern(), *architecture))
 		}
 		digest, err := do(ctx, root, *architecture, file)
-		if err == nil {
-			fmt.Printf("%s\n%s\n", digest, file)
+		if err != nil {
+			return err
 		}
-		return err
+		fmt.Printf("%s\n%s\n", digest, file)
+		return nil
 	}
 }
 
@@ -85,5 +86,8 @@ func buildImage(ctx context.Context, root, architecture, reference, file string)
 		return "", err
 	}
 	digest, err := img.Digest()
-	return digest.String(), err
+	if err != nil {
+		return "", err
+	}
+	return digest.String(), nil
 }

@@ -92,7 +92,10 @@ func simulatedTime(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 	offset, err := time.ParseDuration(text)
-	return time.Now().UTC().Add(offset), err
+	if err != nil {
+		return time.Time{}, err
+	}
+	return time.Now().UTC().Add(offset), nil
 }
 
 func loadSeries(ctx context.Context, server, name string, now time.Time) (string, error) {

@@ -29,10 +29,11 @@ func build(flags *flag.FlagSet) func(context.Context, []string) error {
 			return errors.New("--output is required")
 		}
 		digest, err := buildPackage(ctx, *root, *ignore, *image, *output)
-		if err == nil {
-			fmt.Println(digest)
+		if err != nil {
+			return err
 		}
-		return err
+		fmt.Println(digest)
+		return nil
 	}
 }
 

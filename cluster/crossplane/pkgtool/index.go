@@ -84,5 +84,8 @@ func loadAsOCI(file string) (v1.Image, *v1.Platform, error) {
 		}
 	}
 	image, err = mutate.ConfigFile(image, config)
-	return image, config.Platform(), err
+	if err != nil {
+		return nil, nil, err
+	}
+	return image, config.Platform(), nil
 }

@@ -209,8 +209,11 @@ func (e *external) certify(ctx context.Context, pkg, name string) error {
 		}
 		err = e.client.Create(ctx, secret)
 	}
-	if err != nil || e.certificates == "" {
+	if err != nil {
 		return err
+	}
+	if e.certificates == "" {
+		return nil
 	}
 	dir := filepath.Join(e.certificates, pkg)
 	if err := os.MkdirAll(dir, 0o700); err != nil {

@@ -111,11 +111,12 @@ func (b *Server) StartPods(ctx context.Context, image string) (string, error) {
 	}
 	err := b.apply(ctx, "20-deployment.yaml", "ghcr.io/provider-finops/provider-finops:v0.1.0", image,
 		"- --mode=api", "- --mode=api\n            - "+b.clockFlag())
-	if err == nil {
-		err = b.kubectl(ctx,
-			[]string{"apply", "-f", billingManifests + "/10-access.yaml", "-f", billingManifests + "/30-network.yaml"},
-			[]string{"rollout", "status", "deployment/" + billingName, "-n", product.Namespace, "--timeout=5m"})
+	if err != nil {
+		return "", err
 	}
+	err = b.kubectl(ctx,
+		[]string{"apply", "-f", billingManifests + "/10-access.yaml", "-f", billingManifests + "/30-network.yaml"},
+		[]string{"rollout", "status", "deployment/" + billingName, "-n", product.Namespace, "--timeout=5m"})
 	if err != nil {
 		return "", err
 	}

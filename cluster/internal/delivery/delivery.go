@@ -87,10 +87,11 @@ func (s *Servers) start(ctx context.Context, progress io.Writer) error {
 // run starts a process without the user's variables and configuration files.
 func (s *Servers) run(name, path string, args ...string) error {
 	p, err := process.Start(process.Spec{Name: name, Path: path, Args: args, Dir: s.dir, LogDir: s.logs, Env: []string{"HOME=" + s.dir, "TMPDIR=" + s.dir}})
-	if err == nil {
-		s.processes = append(s.processes, p)
+	if err != nil {
+		return err
 	}
-	return err
+	s.processes = append(s.processes, p)
+	return nil
 }
 
 func (s *Servers) startMailpit(ctx context.Context, path, name, security string) error {

@@ -84,10 +84,11 @@ func inheritCPUs(parent, dir string) error {
 		if _, err := os.Stat(filepath.Join(dir, "cgroup.controllers")); err == nil {
 			continue // In cgroup v2, empty means inherited.
 		}
-		if text, err = os.ReadFile(filepath.Join(parent, name)); err == nil {
-			err = os.WriteFile(own, text, 0o600)
-		}
+		text, err = os.ReadFile(filepath.Join(parent, name))
 		if err != nil {
+			return fmt.Errorf("cannot initialize the cpuset: %w", err)
+		}
+		if err := os.WriteFile(own, text, 0o600); err != nil {
 			return fmt.Errorf("cannot initialize the cpuset: %w", err)
 		}
 	}
@@ -128,13 +129,16 @@ func (g group) remove(ctx context.Context) error {
 func removeTree(dir string) error {
 	var dirs []string
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() {
-			dirs = append(dirs, path)
-		}
 		if errors.Is(err, os.ErrNotExist) {
 			return nil
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		if entry.IsDir() {
+			dirs = append(dirs, path)
+		}
+		return nil
 	})
 	if err != nil {
 		return err

@@ -34,10 +34,10 @@ func Wrap(dir, programs string) (string, error) {
 	}
 	bin := filepath.Join(dir, "plugins")
 	script := fmt.Appendf(nil, wrapper, statedir.Quote(harness), statedir.Quote(filepath.Join(programs, project.PluginName)))
-	if err = os.MkdirAll(bin, 0o755); err == nil {
-		err = os.WriteFile(filepath.Join(bin, project.PluginName), script, 0o755)
+	if err := os.MkdirAll(bin, 0o755); err != nil {
+		return "", fmt.Errorf("cannot set up kubectl finops: %w", err)
 	}
-	if err != nil {
+	if err := os.WriteFile(filepath.Join(bin, project.PluginName), script, 0o755); err != nil {
 		return "", fmt.Errorf("cannot set up kubectl finops: %w", err)
 	}
 	return bin, nil

@@ -40,11 +40,14 @@ func unpackWithManifests(ctx context.Context, provider string) (string, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	out, err := process.Command(ctx, provider, "manifests", dir).CombinedOutput()
-	if err == nil {
-		_, err = os.Stat(filepath.Join(dir, "package", "crds"))
+	noCRDs := func(err error) error {
+		return fmt.Errorf("cannot get the CRDs from %s; use the provider-finops of the harness's release: %w\n%s", provider, err, out)
 	}
 	if err != nil {
-		return "", fmt.Errorf("cannot get the CRDs from %s; use the provider-finops of the harness's release: %w\n%s", provider, err, out)
+		return "", noCRDs(err)
+	}
+	if _, err := os.Stat(filepath.Join(dir, "package", "crds")); err != nil {
+		return "", noCRDs(err)
 	}
 	return unpack(ctx, toolbox.Tree{Files: os.DirFS(dir)})
 }

@@ -105,7 +105,10 @@ func (p *parser) line(line string) (series, error) {
 		return series{}, err
 	}
 	samples, err := p.samples(fields(rest))
-	return series{labels: encodeLabels(labels), samples: samples}, err
+	if err != nil {
+		return series{}, err
+	}
+	return series{labels: encodeLabels(labels), samples: samples}, nil
 }
 
 // fields returns the words before a comment.
@@ -128,7 +131,8 @@ func (p *parser) setFrom(text string) error {
 
 func (p *parser) setEvery(text string) error {
 	var err error
-	if p.every, err = time.ParseDuration(text); err != nil || p.every < time.Millisecond {
+	p.every, err = time.ParseDuration(text)
+	if err != nil || p.every < time.Millisecond {
 		return fmt.Errorf(`invalid "every" %.60q: want a duration of at least 1ms, such as 15s`, text)
 	}
 	return nil
@@ -243,10 +247,13 @@ func parseRun(word string) (run, error) {
 	}
 	r := run{length: times + 1}
 	var err error
-	if r.first, err = strconv.ParseFloat(first, 64); err == nil && increment != "" {
-		r.increment, err = strconv.ParseFloat(increment, 64)
+	if r.first, err = strconv.ParseFloat(first, 64); err != nil {
+		return run{}, invalid
 	}
-	if err != nil {
+	if increment == "" {
+		return r, nil
+	}
+	if r.increment, err = strconv.ParseFloat(increment, 64); err != nil {
 		return run{}, invalid
 	}
 	return r, nil

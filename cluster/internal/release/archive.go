@@ -14,10 +14,10 @@ import (
 // archive packs the contents of dir into file, in the format of write.
 func archive(file, dir string, write func(io.Writer, fs.FS) error) error {
 	out, err := os.Create(file)
-	if err == nil {
-		err = errors.Join(write(out, os.DirFS(dir)), out.Close())
-	}
 	if err != nil {
+		return fmt.Errorf("cannot write archive %q: %w", file, err)
+	}
+	if err := errors.Join(write(out, os.DirFS(dir)), out.Close()); err != nil {
 		return fmt.Errorf("cannot write archive %q: %w", file, err)
 	}
 	return nil

@@ -24,7 +24,10 @@ func findTools(ctx context.Context, root string, progress io.Writer) (tools, err
 		return tools{}, err
 	}
 	box, err := toolbox.Pkgtool(ctx, root, progress)
-	return tools{helm: helm, kubectl: kubectl, pkgtool: box.Path("pkgtool")}, err
+	if err != nil {
+		return tools{}, err
+	}
+	return tools{helm: helm, kubectl: kubectl, pkgtool: box.Path("pkgtool")}, nil
 }
 
 func findOrInstall(program string, install func() (toolbox.Toolbox, error)) (string, error) {

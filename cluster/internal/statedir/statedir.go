@@ -52,11 +52,10 @@ func Publish(dir string, variables, programs []string) error {
 	}
 	// Write and rename, so that Attach never reads a partial file.
 	file := filepath.Join(dir, environment)
-	err := os.WriteFile(file+".new", []byte(text.String()), 0o600)
-	if err == nil {
-		err = os.Rename(file+".new", file)
+	if err := os.WriteFile(file+".new", []byte(text.String()), 0o600); err != nil {
+		return fmt.Errorf("cannot write the attach script: %w", err)
 	}
-	if err != nil {
+	if err := os.Rename(file+".new", file); err != nil {
 		return fmt.Errorf("cannot write the attach script: %w", err)
 	}
 	return nil

@@ -78,10 +78,13 @@ func checkAPIAccess() error {
 	}
 	defer func() { _ = response.Body.Close() }()
 	text, err := io.ReadAll(response.Body)
-	if err == nil && !strings.Contains(string(text), "system:serviceaccount:default:default") {
-		err = fmt.Errorf("unexpected SelfSubjectReview: %s", text)
+	if err != nil {
+		return err
 	}
-	return err
+	if !strings.Contains(string(text), "system:serviceaccount:default:default") {
+		return fmt.Errorf("unexpected SelfSubjectReview: %s", text)
+	}
+	return nil
 }
 
 func connect(server string) error {

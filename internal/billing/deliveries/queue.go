@@ -24,7 +24,10 @@ func (s Store) Start(ctx context.Context, uid string, first, lastClosed bill.Mon
 	start, err := postgres.One[row](ctx, s.DB, s.query("record the first month", sqlFile("start"), pgx.NamedArgs{
 		"uid": uid, "first_month": optional(first), "first_open": lastClosed.End(), "previous_month": bill.MonthOf(now).Start().AddDate(0, -1, 0),
 	}))
-	return start.FirstMonth, start.Replaced, err
+	if err != nil {
+		return 0, false, err
+	}
+	return start.FirstMonth, start.Replaced, nil
 }
 
 // Queue adds the deliveries of the months that were closed since the last call, by anyone, and

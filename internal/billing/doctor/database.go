@@ -108,8 +108,11 @@ func (c *checker) lastMonth(ctx context.Context) Check {
 	check := newCheck(OK, "", "%s is closed", month)
 	err := c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
 		closed, err := s.LastClosed(ctx)
-		if err != nil || closed >= month {
+		if err != nil {
 			return err
+		}
+		if closed >= month {
+			return nil
 		}
 		if earliest := month.End().Add(statements.DefaultGrace); c.Now.Before(earliest) {
 			check = newCheck(OK, "", "%s can be closed from %s", month, earliest.Format(time.RFC3339))

@@ -98,11 +98,11 @@ func leakCheck(summary unbilled.Summary, status Status, remedy string, texts ...
 func (c *checker) cannotBill(ctx context.Context) Check {
 	const shown = 20
 	all, err := c.subscriptions()
-	var list v1alpha1.OfferingList
-	if err == nil {
-		err = c.Cluster.List(ctx, &list)
-	}
 	if err != nil {
+		return unreadable(err)
+	}
+	var list v1alpha1.OfferingList
+	if err := c.Cluster.List(ctx, &list); err != nil {
 		return unreadable(err)
 	}
 	offerings := map[v1alpha1.ObjectReference]*v1alpha1.Offering{}

@@ -185,17 +185,17 @@ func (c *checker) parked(context.Context) Check {
 // normally stays until their last hour is charged and minPeriods has passed.
 func (c *checker) stuckDeletions(ctx context.Context) Check {
 	all, err := c.subscriptions()
+	if err != nil {
+		return unreadable(err)
+	}
 	var (
 		jobs      v1alpha1.CostJobList
 		offerings v1alpha1.OfferingList
 	)
 	for _, list := range []client.ObjectList{&jobs, &offerings} {
-		if err == nil {
-			err = c.Cluster.List(ctx, list)
+		if err := c.Cluster.List(ctx, list); err != nil {
+			return unreadable(err)
 		}
-	}
-	if err != nil {
-		return unreadable(err)
 	}
 	due := c.Now.Add(-finalizationDelay) // Each collector must also have run since.
 	for _, job := range jobs.Items {

@@ -16,15 +16,17 @@ import (
 type fees map[string]charge.Terms
 
 // terms returns the terms that a Subscription is charged by. They are empty if unknown.
-func (f fees) terms(in gate.Input) (terms charge.Terms, err error) {
+func (f fees) terms(in gate.Input) (charge.Terms, error) {
 	spec := billedSpec(in)
-	terms, cached := f[spec]
-	if !cached && spec != "" {
-		if terms, err = objects.RecordedTerms(postgres.RecordedOffering{Spec: []byte(spec)}); err == nil {
-			f[spec] = terms
-		}
+	if terms, cached := f[spec]; cached || spec == "" {
+		return terms, nil
 	}
-	return terms, err
+	terms, err := objects.RecordedTerms(postgres.RecordedOffering{Spec: []byte(spec)})
+	if err != nil {
+		return charge.Terms{}, err
+	}
+	f[spec] = terms
+	return terms, nil
 }
 
 // closing returns the fee for the period in which a Subscription ends and for the rest of
@@ -34,16 +36,20 @@ func (f fees) closing(in gate.Input, end time.Time, currency string) (sums bill.
 		return sums, nil
 	}
 	terms, err := f.terms(in)
-	if err != nil || terms.Fee == nil {
+	if err != nil {
 		return sums, err
+	}
+	if terms.Fee == nil {
+		return sums, nil
 	}
 	// A fee is due at the end of its period, so a period that ends in the last second counts.
 	fee := terms.Fee.Apply(tick.ActivePeriod{ActivatedAt: *in.Self.ActivatedAt, DeactivatedAt: end})
 	last, _ := fee.Snap()
 	amount, err := fee.Amount(end.Add(-time.Second), last)
-	if err == nil {
-		err = sums.Add(cmp.Or(terms.FeeCurrency, currency), bill.Micros(amount))
+	if err != nil {
+		return sums, err
 	}
+	err = sums.Add(cmp.Or(terms.FeeCurrency, currency), bill.Micros(amount))
 	return sums, err
 }
 

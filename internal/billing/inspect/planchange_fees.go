@@ -36,9 +36,10 @@ func (p *planner) feeChanges(after []timeline.Member, outcomes []timeline.Outcom
 				prices.add(&c.Before, inputs[r.old], unchanged, month, p.feeCurrency),
 				prices.add(&c.After, inputs[r.old], ended, month, p.feeCurrency),
 				prices.add(&c.After, inputs[r.next], started, month, p.feeCurrency))
-			if err == nil {
-				c.Difference, err = c.After.Minus(c.Before)
+			if err != nil {
+				return nil, fmt.Errorf("cannot compute the fees of %s: %w", c.Old, err)
 			}
+			c.Difference, err = c.After.Minus(c.Before)
 			if err != nil {
 				return nil, fmt.Errorf("cannot compute the fees of %s: %w", c.Old, err)
 			}
@@ -71,8 +72,11 @@ func activePeriod(m *timeline.Member, o timeline.Outcome) tick.ActivePeriod {
 // add adds the fee that falls due in a month.
 func (f fees) add(sums *bill.Sums, in gate.Input, active tick.ActivePeriod, month bill.Month, currency string) error {
 	terms, err := f.terms(in)
-	if err != nil || terms.Fee == nil || active.ActivatedAt.IsZero() {
+	if err != nil {
 		return err
+	}
+	if terms.Fee == nil || active.ActivatedAt.IsZero() {
+		return nil
 	}
 	amount, err := terms.Fee.Apply(active).Amount(month.Start(), month.End())
 	if err != nil {

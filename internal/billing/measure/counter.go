@@ -85,8 +85,11 @@ func (m *Meter) searchEarlier(ctx context.Context, c *series.Counters, s series.
 // selector has no metric name, because Prometheus cannot count such series together.
 func (m *Meter) SampleCounts(ctx context.Context, first, last time.Time) (map[int64]int64, error) {
 	selector, err := m.selector()
-	if err != nil || selector.Metric() == "" {
+	if err != nil {
 		return nil, err
+	}
+	if selector.Metric() == "" {
+		return nil, nil //nolint:nilnil // Nil means that the counts are unknown.
 	}
 	counts := map[int64]int64{}
 	q := prometheus.Query{Expr: "sum(count_over_time(" + selector.String() + "[1h]))", Start: first.Add(hour.Length), End: last.Add(hour.Length), Step: hour.Length}

@@ -44,7 +44,10 @@ func (m *Meter) Healthy(ctx context.Context, w series.Window) (bool, error) {
 		minutes = max(minutes, len(s.Samples))
 		return nil
 	})
-	return minutes >= w.Minutes, err
+	if err != nil {
+		return false, err
+	}
+	return minutes >= w.Minutes, nil
 }
 
 // Usage calls yield with the rows of a window, in the order of their keys, after all
@@ -61,13 +64,13 @@ func (m *Meter) Usage(ctx context.Context, w series.Window, carried map[series.K
 
 	if m.Kind == meter.Counter {
 		counters, err := m.counters(ctx, w, samples)
-		for key, amount := range carried {
-			if err == nil {
-				err = counters.Carry(key, amount)
-			}
-		}
 		if err != nil {
 			return series.Summary{}, err
+		}
+		for key, amount := range carried {
+			if err := counters.Carry(key, amount); err != nil {
+				return series.Summary{}, err
+			}
 		}
 		return counters.Rows(yield)
 	}

@@ -20,7 +20,8 @@ func ValidateAccount(a *v1alpha1.BillingAccount) error {
 	sums := map[v1alpha1.Currency]decimal.Decimal{}
 	for i, c := range a.Spec.Credits {
 		amount, err := decimal.Parse(string(c.Amount))
-		if sums[c.Currency] = sums[c.Currency].Add(amount); err != nil || sums[c.Currency].Cmp(limit) > 0 {
+		sums[c.Currency] = sums[c.Currency].Add(amount)
+		if err != nil || sums[c.Currency].Cmp(limit) > 0 {
 			return fmt.Errorf("spec.credits[%d].amount: the credits in %s must add up to at most %s; use an amount such as %q", i, c.Currency, limit, "1000.00")
 		}
 	}

@@ -38,10 +38,10 @@ func Serve(inspect images.Inspector) {
 		os.Exit(1)
 	}
 	report, err := inspect(chart)
-	if err == nil {
-		err = json.NewEncoder(os.Stdout).Encode(report)
-	}
 	if err != nil {
+		os.Exit(1)
+	}
+	if err := json.NewEncoder(os.Stdout).Encode(report); err != nil {
 		os.Exit(1)
 	}
 	os.Exit(0)

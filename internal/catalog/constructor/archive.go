@@ -21,8 +21,11 @@ func archive(dir, prefix string, include, exclude []string) ([]byte, error) {
 	w := tar.NewWriter(&out)
 	exclude = append([]string{".git"}, exclude...)
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, file fs.DirEntry, err error) error {
-		if err != nil || name == "." {
+		if err != nil {
 			return err
+		}
+		if name == "." {
+			return nil
 		}
 		switch skip, err := skipped(include, exclude, name, file.IsDir()); {
 		case skip && file.IsDir():
@@ -45,10 +48,13 @@ func archive(dir, prefix string, include, exclude []string) ([]byte, error) {
 		_, err = w.Write(data)
 		return err
 	})
-	if err == nil && out.Len() == 0 {
-		err = errors.New("it has no files")
+	if err != nil {
+		return nil, fmt.Errorf("directory %s: %w", dir, errors.Join(err, w.Close()))
 	}
-	if err := errors.Join(err, w.Close()); err != nil {
+	if out.Len() == 0 {
+		return nil, fmt.Errorf("directory %s: it has no files", dir)
+	}
+	if err := w.Close(); err != nil {
 		return nil, fmt.Errorf("directory %s: %w", dir, err)
 	}
 	return out.Bytes(), nil
@@ -57,12 +63,20 @@ func archive(dir, prefix string, include, exclude []string) ([]byte, error) {
 // skipped reports whether a name is excluded, or is a file that is not included by its own
 // name or that of a directory above it.
 func skipped(include, exclude []string, name string, isDir bool) (bool, error) {
-	if skip, err := matchesAny(exclude, name, isDir); skip || err != nil || isDir || len(include) == 0 {
-		return skip, err
+	skip, err := matchesAny(exclude, name, isDir)
+	if err != nil {
+		return false, err
+	}
+	if skip || isDir || len(include) == 0 {
+		return skip, nil
 	}
 	for at := name; at != "."; at = path.Dir(at) {
-		if included, err := matchesAny(include, at, at != name); included || err != nil {
+		included, err := matchesAny(include, at, at != name)
+		if err != nil {
 			return false, err
+		}
+		if included {
+			return false, nil
 		}
 	}
 	return true, nil
@@ -94,6 +108,8 @@ func compress(data []byte) ([]byte, error) {
 	var out bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&out, gzip.NoCompression) // The level is valid.
 	_, err := w.Write(data)
-	err = errors.Join(err, w.Close())
-	return out.Bytes(), err
+	if err := errors.Join(err, w.Close()); err != nil {
+		return nil, err
+	}
+	return out.Bytes(), nil
 }

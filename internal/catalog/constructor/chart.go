@@ -20,25 +20,30 @@ const chartMediaType = "application/vnd.cncf.helm.chart.content.v1.tar+gzip"
 func readChart(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		data, err := readFile(path)
-		if err == nil && !bytes.HasPrefix(data, []byte("\x1f\x8b")) { // The gzip signature.
-			err = fmt.Errorf("%s must be a chart directory or a .tgz file", path)
+		if err != nil {
+			return nil, err
 		}
-		return data, err
+		if !bytes.HasPrefix(data, []byte("\x1f\x8b")) { // The gzip signature.
+			return nil, fmt.Errorf("%s must be a chart directory or a .tgz file", path)
+		}
+		return data, nil
 	}
 	name, err := chartName(path)
 	if err != nil {
 		return nil, err
 	}
 	ignore, err := readFile(filepath.Join(path, ".helmignore"))
-	if err == nil {
-		ignore, err = manifest.ToUTF8(ignore)
-	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	ignore, err = manifest.ToUTF8(ignore)
+	if err != nil {
 		return nil, err
 	}
 	exclude := []string{"templates/.?*"} // Helm's default.
 	for line := range strings.Lines(string(ignore)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' {
 			exclude = append(exclude, line)
 		}
 	}

@@ -60,14 +60,18 @@ func (in *input) read(dir, resourceType string) (blob ocm.Blob, err error) {
 	default:
 		blob.Data = []byte(in.Text)
 	}
+	if err != nil {
+		return ocm.Blob{}, err
+	}
 	if ocm.BaseType(resourceType) == "kubernetesManifest" && (kind == "utf8" || strings.HasSuffix(path, ".yaml") || strings.HasSuffix(path, ".yml")) {
 		blob.MediaType = "application/x-yaml"
 	}
 	blob.MediaType = cmp.Or(in.MediaType, blob.MediaType)
-	if err == nil && in.Compress && kind != "helm" {
-		blob.MediaType = strings.TrimSuffix(blob.MediaType, "+gzip") + "+gzip"
-		blob.Data, err = compress(blob.Data)
+	if !in.Compress || kind == "helm" {
+		return blob, nil
 	}
+	blob.MediaType = strings.TrimSuffix(blob.MediaType, "+gzip") + "+gzip"
+	blob.Data, err = compress(blob.Data)
 	return blob, err
 }
 

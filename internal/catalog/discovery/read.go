@@ -3,7 +3,6 @@ package discovery
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -68,10 +67,7 @@ func (s *scan) visit(ctx context.Context, key tagged) Record {
 func (s *scan) find(ctx context.Context, key tagged) (changed *entry.Entry, err error) {
 	subPaths := slices.Compact(slices.Sorted(slices.Values(s.pending[key])))
 	if record, ok := s.known[key]; ok {
-		var digest string
-		if digest, err = s.registry.Resolve(ctx, record.repository().Path(), key.tag); err == nil && digest != record.ManifestDigest {
-			changed, err = s.read(ctx, record.repository(), key.tag)
-		}
+		changed, err = s.readIfChanged(ctx, record, key.tag)
 		if problem.ReasonOf(err) != problem.NotFound {
 			return changed, err
 		}
@@ -84,6 +80,18 @@ func (s *scan) find(ctx context.Context, key tagged) (changed *entry.Entry, err 
 		}
 	}
 	return changed, err
+}
+
+// readIfChanged returns nil if the tag still has the digest in record.
+func (s *scan) readIfChanged(ctx context.Context, record Record, tag string) (*entry.Entry, error) {
+	digest, err := s.registry.Resolve(ctx, record.repository().Path(), tag)
+	if err != nil {
+		return nil, err
+	}
+	if digest == record.ManifestDigest {
+		return nil, nil //nolint:nilnil // Nil means unchanged.
+	}
+	return s.read(ctx, record.repository(), tag)
 }
 
 // compareCopies reports a version that has other content under another repository prefix.
@@ -138,7 +146,8 @@ func (s *scan) read(ctx context.Context, repository ocm.Repository, tag string) 
 func condense(warnings []*problem.Error) (kept []*problem.Error) {
 	counts := map[problem.Reason]int{}
 	for _, w := range warnings {
-		if counts[w.Reason]++; counts[w.Reason] == 1 {
+		counts[w.Reason]++
+		if counts[w.Reason] == 1 {
 			kept = append(kept, w)
 		}
 	}
@@ -193,22 +202,28 @@ func (s *scan) renderValues(ctx context.Context, e *entry.Entry, descriptor *ocm
 		if chart.ValuesTemplate == "" {
 			continue
 		}
-		var text []byte
-		err := errors.New("a values template must be a local blob of the component")
-		if source := e.Resources[chart.ValuesTemplate]; source.Access == entry.LocalBlob {
-			text, err = s.registry.Blob(ctx, source.Repository, source.Digest, values.MaxBytes)
-			if reason := problem.ReasonOf(err); reason == problem.NotFound {
-				return problem.New(problem.UnreadableDescriptor, "resource %s: %v", chart.ValuesTemplate, err)
-			} else if err != nil && reason != problem.TooLarge {
-				return err
-			}
+		invalid := func(cause any) {
+			e.MarkUnrenderable(problem.New(problem.InvalidValuesTemplate, "resource %s: %v", chart.ValuesTemplate, cause))
 		}
-		if err == nil {
-			chart.Values, err = runTemplate(string(text), values.Data{OCIResources: localImages(e, s.options.Options), Component: *descriptor}, key == e.Entrypoint.Resource)
+		source := e.Resources[chart.ValuesTemplate]
+		if source.Access != entry.LocalBlob {
+			invalid("a values template must be a local blob of the component")
+			return nil
 		}
+		text, err := s.registry.Blob(ctx, source.Repository, source.Digest, values.MaxBytes)
+		switch reason := problem.ReasonOf(err); {
+		case reason == problem.NotFound:
+			return problem.New(problem.UnreadableDescriptor, "resource %s: %v", chart.ValuesTemplate, err)
+		case reason == problem.TooLarge:
+			invalid(err)
+			return nil
+		case err != nil:
+			return err
+		}
+		chart.Values, err = runTemplate(string(text), values.Data{OCIResources: localImages(e, s.options.Options), Component: *descriptor}, key == e.Entrypoint.Resource)
 		if err != nil {
-			e.MarkUnrenderable(problem.New(problem.InvalidValuesTemplate, "resource %s: %v", chart.ValuesTemplate, err))
-			break
+			invalid(err)
+			return nil
 		}
 		e.Resources[key] = chart
 	}
@@ -223,10 +238,13 @@ const awaitsDigests = "# Rendered for each Target, once the digests of the image
 func runTemplate(text string, data values.Data, deployed bool) (string, error) {
 	run := func() (string, error) {
 		output, err := values.Render(text, data)
-		if err == nil && deployed {
-			err = values.CheckOutput(output)
+		if err != nil {
+			return "", err
 		}
-		return output, err
+		if !deployed {
+			return output, nil
+		}
+		return output, values.CheckOutput(output)
 	}
 	output, err := run()
 	if err == nil {

@@ -32,5 +32,8 @@ func Template(ctx context.Context, registry Registry, stored *ocm.Stored, option
 		return "", values.Data{}, problem.New(render.Failed, "resource %s has no values template", chart)
 	}
 	text, err := registry.Blob(ctx, source.Repository, source.Digest, values.MaxBytes)
-	return string(text), values.Data{OCIResources: localImages(e, options), Component: *stored.Descriptor}, err
+	if err != nil {
+		return "", values.Data{}, err
+	}
+	return string(text), values.Data{OCIResources: localImages(e, options), Component: *stored.Descriptor}, nil
 }

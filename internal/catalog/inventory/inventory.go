@@ -27,7 +27,7 @@ type Inventory struct {
 	problems  []lint.Finding                             // Found while reading.
 	files     map[string]string                          // By the subject of a finding.
 	offerings []lint.Offering
-	scanned   map[string]bool // By host and repository.
+	scanned   map[repositoryKey]bool
 }
 
 // New returns an empty Inventory. public lists the namespaces in which the controller
@@ -35,7 +35,7 @@ type Inventory struct {
 func New(public []string) *Inventory {
 	return &Inventory{
 		objects: snapshot.Objects{Public: slices.Clone(public)}, artifacts: map[catalog.Ref][]Artifact{},
-		stored: map[catalog.Ref]*v1alpha1.ComponentVersion{}, files: map[string]string{}, scanned: map[string]bool{},
+		stored: map[catalog.Ref]*v1alpha1.ComponentVersion{}, files: map[string]string{}, scanned: map[repositoryKey]bool{},
 		contents: map[catalog.Ref]content{},
 	}
 }

@@ -64,13 +64,16 @@ func (in *Inventory) Lint(ctx context.Context, o LintOptions) (Report, error) {
 		return Report{}, err
 	}
 	unavailable, err := in.lintArtifacts(ctx, roots, o)
+	if err != nil {
+		return Report{}, err
+	}
 	findings = lint.Sorted(slices.Concat(findings, faults, unavailable, in.problemsOf(roots), lint.Check(lint.Input{
 		Catalog: in.catalog(), Roots: roots, Source: packages, Partial: packages && !o.Recursive, InUse: in.inUse(), Offerings: in.offerings,
 	})))
 	for i := range findings {
 		findings[i].File = in.files[findings[i].Subject]
 	}
-	return Report{Checked: len(roots), Findings: findings}, err
+	return Report{Checked: len(roots), Findings: findings}, nil
 }
 
 func (in *Inventory) items(refs []catalog.Ref) []*snapshot.Item {
@@ -127,16 +130,19 @@ func (in *Inventory) compare(ctx context.Context, roots []*snapshot.Item, o Lint
 	return findings, nil
 }
 
-func (in *Inventory) lintArtifacts(ctx context.Context, roots []*snapshot.Item, o LintOptions) (findings []lint.Finding, err error) {
+func (in *Inventory) lintArtifacts(ctx context.Context, roots []*snapshot.Item, o LintOptions) (findings []lint.Finding, _ error) {
 	artifacts := make([]Artifact, 0, len(roots))
 	for _, root := range roots {
 		artifacts = append(artifacts, in.artifacts[root.Ref]...)
 	}
 	if o.Check {
-		err = Check(ctx, artifacts, o.Registries)
+		if err := Check(ctx, artifacts, o.Registries); err != nil {
+			return nil, err
+		}
 	}
 	for _, a := range artifacts {
-		switch subject := a.Component + ":" + a.Version; a.Status {
+		subject := a.Component + ":" + a.Version
+		switch a.Status {
 		case Missing:
 			findings = append(findings, lint.MissingResource.Finding(subject, a.Reference+" is not in the registry"))
 		case Unservable:
@@ -146,5 +152,5 @@ func (in *Inventory) lintArtifacts(ctx context.Context, roots []*snapshot.Item, 
 		case Present:
 		}
 	}
-	return findings, err
+	return findings, nil
 }

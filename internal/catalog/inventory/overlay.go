@@ -51,8 +51,11 @@ func (o overlay) List(ctx context.Context, list client.ObjectList, opts ...clien
 		o.bind(bindings, options.Namespace)
 	}
 	items, err := meta.ExtractList(list)
-	if err != nil || options.FieldSelector == nil {
+	if err != nil {
 		return err
+	}
+	if options.FieldSelector == nil {
+		return nil
 	}
 	for _, index := range objects.Indexes() {
 		if value, selected := options.FieldSelector.RequiresExactMatch(index.Field); selected {

@@ -58,12 +58,16 @@ func (in *Inventory) AddDependencies(ctx context.Context, registries []Registry,
 	return nil
 }
 
+// A repositoryKey identifies a repository among those of all registries.
+type repositoryKey struct{ host, path string }
+
 func (in *Inventory) scan(ctx context.Context, r Registry, components []string, tag string) error {
 	view := selection{Registry: r.Client, repositories: map[string]bool{}, tag: tag}
 	for _, component := range components {
-		if path := (ocm.Repository{SubPath: r.SubPath, Component: component}).Path(); !in.scanned[r.Host+"/"+path] {
-			view.repositories[path] = true
-			in.scanned[r.Host+"/"+path] = tag == ""
+		key := repositoryKey{r.Host, ocm.Repository{SubPath: r.SubPath, Component: component}.Path()}
+		if !in.scanned[key] {
+			view.repositories[key.path] = true
+			in.scanned[key] = tag == ""
 		}
 	}
 	return in.addScan(r, r.Client, discovery.Scan(ctx, view, discovery.Options{Options: r.Options, SubPath: r.SubPath}, nil), true)

@@ -59,7 +59,10 @@ func Granted(ctx context.Context, reader client.Reader, reference grant.Referenc
 		return true, nil
 	}
 	grants, err := loadGrants(ctx, reader, reference.ToNamespace)
-	return grant.Allowed(grants, reference), err
+	if err != nil {
+		return false, err
+	}
+	return grant.Allowed(grants, reference), nil
 }
 
 func loadGrants(ctx context.Context, reader client.Reader, namespace string) ([]grant.Grant, error) {

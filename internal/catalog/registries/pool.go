@@ -80,9 +80,8 @@ func (p *Pool) Client(ctx context.Context, registry *v1alpha1.Registry) (*oci.Cl
 	} else if err != nil {
 		return nil, problem.New(problem.RegistryUnreachable, "spec.hostname: %v", err)
 	}
-	// The old client's idle connections time out.
 	c.config = config
-	c.client = replacement
+	c.client = replacement // The old client's idle connections time out.
 	return replacement, nil
 }
 

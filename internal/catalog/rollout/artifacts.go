@@ -189,7 +189,8 @@ func imageOf(resource v1alpha1.ResourceAccess) (ocm.Image, error) {
 	if tag != "" {
 		text += ":" + tag
 	}
-	if digest = cmp.Or(resource.Digest, digest); digest != "" {
+	digest = cmp.Or(resource.Digest, digest)
+	if digest != "" {
 		text += "@" + digest
 	}
 	return ocm.ParseImage(text)

@@ -121,7 +121,8 @@ func (c *collector) version(ctx context.Context, ref catalog.Ref, known string) 
 	// Node names derive from the component's name. Falling back to the object name while
 	// the Component is absent would rename the node, and Flux would reinstall it.
 	own := catalog.Ref{Namespace: cv.Namespace, Name: cv.Spec.ComponentRef.Name}
-	if keys[own] = cmp.Or(keys[own], known); keys[own] == "" && objects.Discovered(cv) {
+	keys[own] = cmp.Or(keys[own], known)
+	if keys[own] == "" && objects.Discovered(cv) {
 		return nil
 	}
 	c.versions[ref] = cv

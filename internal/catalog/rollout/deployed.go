@@ -151,8 +151,11 @@ func (g *Gate) keepFirstRenderer(ctx context.Context, request objects.TaskReques
 	}
 	var old Node
 	request.FirstRenderer = true
-	if err := g.findTask(ctx, request, &old); err != nil || old.Desired == nil {
+	if err := g.findTask(ctx, request, &old); err != nil {
 		return false, err
+	}
+	if old.Desired == nil {
+		return false, nil
 	}
 	if same, err := g.mayProduce(ctx, request.Target, &old, p.ArtifactDigest); !same {
 		return false, err
@@ -160,8 +163,11 @@ func (g *Gate) keepFirstRenderer(ctx context.Context, request objects.TaskReques
 	g.verify(&old, request.Images, reportOf(old.Task))
 	if len(old.faults) > 0 || old.Failure != "" {
 		again, err := g.anyRelease(ctx, planned, func(r *v1alpha1.Release) bool { return r.Annotations[v1alpha1.AnnotationRenderAgain] == "true" })
-		if again || err != nil {
+		if err != nil {
 			return false, err
+		}
+		if again {
+			return false, nil
 		}
 	}
 	for i, f := range old.faults {
@@ -197,7 +203,10 @@ func (g *Gate) mayProduce(ctx context.Context, target *v1alpha1.Target, n *Node,
 		return n.Digest() == digest, nil
 	}
 	task, err := g.taskOf(ctx, target, digest)
-	return err == nil && (task == nil || task.Spec.InputHash == n.Desired.Spec.InputHash), err
+	if err != nil {
+		return false, err
+	}
+	return task == nil || task.Spec.InputHash == n.Desired.Spec.InputHash, nil
 }
 
 // taskOf returns the task that rendered an artifact, or nil.

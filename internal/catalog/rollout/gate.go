@@ -165,11 +165,18 @@ func (g *Gate) observe(ctx context.Context, target *v1alpha1.Target, bound bound
 
 // observeTask finds the task of a complete input and checks the images that it rendered.
 func (g *Gate) observeTask(ctx context.Context, request objects.TaskRequest, planned v1alpha1.PlanNode, n *Node) error {
-	if err := g.keepRedirects(ctx, request, planned, n); err != nil || len(n.Findings) > 0 {
+	if err := g.keepRedirects(ctx, request, planned, n); err != nil {
 		return err
 	}
-	if kept, err := g.keepFirstRenderer(ctx, request, planned, n); kept || err != nil {
+	if len(n.Findings) > 0 {
+		return nil
+	}
+	kept, err := g.keepFirstRenderer(ctx, request, planned, n)
+	if err != nil {
 		return err
+	}
+	if kept {
+		return nil
 	}
 	n.Renderer = render.Renderer
 	if err := g.findTask(ctx, request, n); err != nil {

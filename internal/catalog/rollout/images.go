@@ -77,8 +77,12 @@ func (g *Gate) anyRelease(ctx context.Context, planned v1alpha1.PlanNode, test f
 		names = []string{planned.Instance}
 	}
 	for _, name := range names {
-		if release, err := Find[v1alpha1.Release](ctx, g.Reader, ParseRef(name)); err != nil || release != nil && test(release) {
-			return err == nil, err
+		release, err := Find[v1alpha1.Release](ctx, g.Reader, ParseRef(name))
+		if err != nil {
+			return false, err
+		}
+		if release != nil && test(release) {
+			return true, nil
 		}
 	}
 	return false, nil

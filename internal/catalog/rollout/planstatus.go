@@ -72,9 +72,13 @@ func SetPublished(into *v1alpha1.TargetIndex, p plan.Plan) {
 	into.Nodes = nil
 	into.Releases = nil
 	for _, n := range p.Nodes {
-		node := v1alpha1.PublishedNode{PlanNode: toNode(n), ArtifactRepository: n.Artifact.Repository, ArtifactDigest: n.Artifact.Digest}
-		node.Renderer = n.Artifact.Renderer
-		node.ReleaseName = n.Artifact.ReleaseName
+		node := v1alpha1.PublishedNode{
+			PlanNode:           toNode(n),
+			ArtifactRepository: n.Artifact.Repository,
+			ArtifactDigest:     n.Artifact.Digest,
+			Renderer:           n.Artifact.Renderer,
+			ReleaseName:        n.Artifact.ReleaseName,
+		}
 		if a := n.Artifact; a.NamesNamespaces || len(a.Namespaces) > 0 {
 			node.Namespaces = &v1alpha1.RenderedNamespaces{Named: a.NamesNamespaces}
 			for _, namespace := range a.Namespaces {

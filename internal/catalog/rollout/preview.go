@@ -73,7 +73,7 @@ func (p *Previewer) report(ctx context.Context, request objects.TaskRequest) ima
 	if err != nil || json.Unmarshal(task.Spec.Input.Raw, &in) != nil {
 		return images.Report{}
 	}
-	// They do not affect images, and differ between Targets.
+	// Userdata and the repository do not affect images, and differ between Targets.
 	in.Userdata = nil
 	in.Helm.Repository = ""
 	_, hash, _ := in.Canonical()

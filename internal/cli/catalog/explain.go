@@ -27,19 +27,21 @@ func explainCommand(o *options) *cobra.Command {
 			return findingsf("%s", q.trees[0].Problem)
 		}
 		e := q.inventory.Explain(root.Ref)
-		err := o.print(e, func(w io.Writer) { printExplanation(w, e) })
-		if err == nil && !e.Resolved {
+		if err := o.print(e, func(w io.Writer) { printExplanation(w, e) }); err != nil {
+			return err
+		}
+		if !e.Resolved {
 			return findingsf("%s:%s is not resolved", e.Component, e.Version)
 		}
 		for _, tree := range q.trees {
-			if err == nil && tree.Problem != "" {
-				err = findingsf("the lock is complete, but the Release is blocked: %s", tree.Problem)
+			if tree.Problem != "" {
+				return findingsf("the lock is complete, but the Release is blocked: %s", tree.Problem)
 			}
 		}
-		if err == nil && root.State == v1alpha1.ReasonNotBound {
-			err = findingsf("the lock is complete, but no ReleaseBinding or Profile puts the Release on a Target")
+		if root.State == v1alpha1.ReasonNotBound {
+			return findingsf("the lock is complete, but no ReleaseBinding or Profile puts the Release on a Target")
 		}
-		return err
+		return nil
 	})
 }
 

@@ -34,14 +34,20 @@ func (o *options) print(value any, table func(w io.Writer)) error {
 }
 
 func encode(out *bytes.Buffer, value any, asYAML bool) error {
-	err := plugin.WriteJSON(out, value)
+	if err := plugin.WriteJSON(out, value); err != nil {
+		return err
+	}
 	text := out.Bytes()
-	if err == nil && asYAML {
+	if asYAML {
+		var err error
 		text, err = yaml.JSONToYAML(escape(text)) // It rejects some unescaped characters.
+		if err != nil {
+			return err
+		}
 	}
 	out.Reset()
 	out.Write(escape(text))
-	return err
+	return nil
 }
 
 // escape replaces the control and formatting characters above ASCII, which the JSON and

@@ -75,9 +75,10 @@ func (f *registryFlags) open(ctx context.Context, env Environment, text string) 
 	}
 	r := inventory.Registry{Options: entry.Options{Host: l.host, PlainHTTP: f.plainHTTP || l.plainHTTP}, SubPath: l.subPath}
 	credential, err := f.credential(ctx, env, l.host)
-	if err == nil {
-		r.Client, err = f.newClient(oci.Config{Host: r.Host, PlainHTTP: r.PlainHTTP, Credential: credential})
+	if err != nil {
+		return inventory.Registry{}, err
 	}
+	r.Client, err = f.newClient(oci.Config{Host: r.Host, PlainHTTP: r.PlainHTTP, Credential: credential})
 	return r, err
 }
 
@@ -89,10 +90,11 @@ func (f *registryFlags) openObjects(ctx context.Context, env Environment, object
 		config := oci.Config{Host: r.Host, PlainHTTP: obj.Spec.PlainHTTP, CABundle: []byte(obj.Spec.CABundle)}
 		if !config.PlainHTTP || f.plainHTTP {
 			config.Credential, err = dockerCredential(ctx, env, r.Host)
+			if err != nil {
+				return nil, fmt.Errorf("cannot use Registry %s/%s: %w", obj.Namespace, obj.Name, err)
+			}
 		}
-		if err == nil {
-			r.Client, err = f.newClient(config)
-		}
+		r.Client, err = f.newClient(config)
 		if err != nil {
 			return nil, fmt.Errorf("cannot use Registry %s/%s: %w", obj.Namespace, obj.Name, err)
 		}
@@ -139,12 +141,15 @@ func dockerCredential(ctx context.Context, env Environment, host string) (creden
 		return credential, nil
 	}
 	path := filepath.Join(dir, "config.json")
+	// The library's errors can quote the credential.
+	unreadable := fmt.Errorf("cannot get the credentials for %s from %s or its credential helper: log in again, or use --username and --password-stdin", host, path)
 	store, err := credentials.NewStore(path, credentials.StoreOptions{})
-	if err == nil {
-		credential, err = store.Get(ctx, credentials.ServerAddressFromRegistry(host))
+	if err != nil {
+		return auth.EmptyCredential, unreadable
 	}
-	if err != nil { // The library's message can quote the credential.
-		return credential, fmt.Errorf("cannot get the credentials for %s from %s or its credential helper: log in again, or use --username and --password-stdin", host, path)
+	credential, err = store.Get(ctx, credentials.ServerAddressFromRegistry(host))
+	if err != nil {
+		return auth.EmptyCredential, unreadable
 	}
 	return credential, nil
 }

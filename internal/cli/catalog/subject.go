@@ -80,32 +80,40 @@ func parseSubject(args []string) (name string, isRelease bool, _ error) {
 func (q *query) load(ctx context.Context, args []string) error {
 	q.inventory = inventory.New(q.public)
 	name, isRelease, err := parseSubject(args)
-	switch {
-	case err != nil:
-	case isRelease:
-		if err = q.connect(); err == nil {
-			q.trees, err = q.inventory.AddRelease(ctx, q.cluster, catalog.Ref{Namespace: q.namespace, Name: name}, q.target)
-		}
-		return err
-	case q.target != "":
-		err = errors.New("--target applies only to a Release")
-	case strings.Contains(name, "//"):
-		if name, err = q.loadRegistry(ctx, name); err == nil {
-			err = q.inventory.AddDependencies(ctx, []inventory.Registry{*q.source})
-		}
-	default:
-		if err = q.connect(); err == nil {
-			err = q.inventory.AddNamespace(ctx, q.cluster, q.namespace)
-		}
-	}
 	if err != nil {
 		return err
 	}
-	ref, err := q.inventory.Find(name)
-	if err == nil {
-		q.trees = []inventory.Tree{q.inventory.Tree(ref)}
+	switch {
+	case isRelease:
+		if err := q.connect(); err != nil {
+			return err
+		}
+		q.trees, err = q.inventory.AddRelease(ctx, q.cluster, catalog.Ref{Namespace: q.namespace, Name: name}, q.target)
+		return err
+	case q.target != "":
+		return errors.New("--target applies only to a Release")
+	case strings.Contains(name, "//"):
+		name, err = q.loadRegistry(ctx, name)
+		if err != nil {
+			return err
+		}
+		if err := q.inventory.AddDependencies(ctx, []inventory.Registry{*q.source}); err != nil {
+			return err
+		}
+	default:
+		if err := q.connect(); err != nil {
+			return err
+		}
+		if err := q.inventory.AddNamespace(ctx, q.cluster, q.namespace); err != nil {
+			return err
+		}
 	}
-	return err
+	ref, err := q.inventory.Find(name)
+	if err != nil {
+		return err
+	}
+	q.trees = []inventory.Tree{q.inventory.Tree(ref)}
+	return nil
 }
 
 // loadRegistry reads REGISTRY[//COMPONENT[:VERSION]] and returns what follows the "//".
@@ -115,7 +123,8 @@ func (q *query) loadRegistry(ctx context.Context, text string) (name string, _ e
 		text = text[:i]
 	}
 	var id entry.ID
-	if id.Component, id.Version, _ = strings.Cut(name, ":"); name != "" && !ocm.IsComponentName(id.Component) {
+	id.Component, id.Version, _ = strings.Cut(name, ":")
+	if name != "" && !ocm.IsComponentName(id.Component) {
 		return "", errors.New("a full component name must follow //, as in oci://registry.example.com//example.com/app:1.0.0")
 	}
 	r, err := q.connection.open(ctx, q.Environment, text)

@@ -28,12 +28,15 @@ func treeCommand(o *options) *cobra.Command {
 				printTree(w, tree)
 			}
 		})
+		if err != nil {
+			return err
+		}
 		for _, tree := range q.trees {
-			if err == nil && tree.Problem != "" {
-				err = findingsf("%s is blocked", tree.Nodes[0].Name)
+			if tree.Problem != "" {
+				return findingsf("%s is blocked", tree.Nodes[0].Name)
 			}
 		}
-		return err
+		return nil
 	})
 }
 

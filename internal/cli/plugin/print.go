@@ -48,8 +48,9 @@ func WriteJSON(w io.Writer, value any) error {
 // WriteYAML writes a value as YAML, with the field names of its JSON form.
 func WriteYAML(w io.Writer, value any) error {
 	text, err := yaml.Marshal(value)
-	if err == nil {
-		_, err = w.Write(text)
+	if err != nil {
+		return err
 	}
+	_, err = w.Write(text)
 	return err
 }

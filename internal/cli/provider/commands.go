@@ -54,14 +54,14 @@ func verify(ctx context.Context, args []string, getenv func(string) string, stdo
 	}
 	q := audit.Request{UID: *uid}
 	var err error
-	if q.From, err = parseBound(*from); err == nil {
-		q.To, err = parseBound(*to)
-	}
-	if err == nil && !q.To.IsZero() && !q.From.Before(q.To) {
-		err = fmt.Errorf("cannot verify from %q to %q: --from must be before --to", *from, *to)
-	}
-	if err != nil {
+	if q.From, err = parseBound(*from); err != nil {
 		return exitUsage(stderr, err)
+	}
+	if q.To, err = parseBound(*to); err != nil {
+		return exitUsage(stderr, err)
+	}
+	if !q.To.IsZero() && !q.From.Before(q.To) {
+		return exitUsage(stderr, fmt.Errorf("cannot verify from %q to %q: --from must be before --to", *from, *to))
 	}
 	settings, err := audit.FromEnvironment(getenv)
 	if err != nil {
@@ -141,22 +141,22 @@ func commandFlags(name, text string) *flag.FlagSet {
 // returns the exit code and true.
 func parseCommand(set *flag.FlagSet, args []string, least, most int, stdout, stderr io.Writer) (int, bool) {
 	err := set.Parse(args)
-	if err == nil && (set.NArg() < least || set.NArg() > most) {
+	if errors.Is(err, flag.ErrHelp) {
+		set.SetOutput(stdout)
+		set.Usage()
+		return 0, true
+	}
+	if err != nil {
+		return exitUsage(stderr, err), true
+	}
+	if set.NArg() < least || set.NArg() > most {
 		want := fmt.Sprintf("%d arguments", least)
 		if most > least {
 			want = fmt.Sprintf("%d to %d arguments", least, most)
 		} else if least == 1 {
 			want = "1 argument"
 		}
-		err = fmt.Errorf("%s takes %s after its flags, got %d: %s", set.Name(), want, set.NArg(), synopsis(set))
-	}
-	switch {
-	case errors.Is(err, flag.ErrHelp):
-		set.SetOutput(stdout)
-		set.Usage()
-		return 0, true
-	case err != nil:
-		return exitUsage(stderr, err), true
+		return exitUsage(stderr, fmt.Errorf("%s takes %s after its flags, got %d: %s", set.Name(), want, set.NArg(), synopsis(set))), true
 	}
 	return 0, false
 }

@@ -248,10 +248,13 @@ func newManager(f *flags, getenv func(string) string, webhooks ctrlwebhook.Serve
 			ByObject:         map[client.Object]cache.ByObject{&apiextensionsv1.CustomResourceDefinition{}: {Transform: billingcontroller.TrimCRD}},
 		},
 	})
-	if err == nil && legacyReferences {
-		mgr = legacyref.Manager(mgr)
+	if err != nil {
+		return nil, err
 	}
-	return mgr, err
+	if legacyReferences {
+		return legacyref.Manager(mgr), nil
+	}
+	return mgr, nil
 }
 
 // newManagerWith creates a manager from o and the settings that billing and the

@@ -76,8 +76,11 @@ func (c *Client) pushEntry(ctx context.Context, source archive, entry ArchiveEnt
 	}
 	root := v1.Descriptor{MediaType: cmp.Or(manifest.MediaType, implied), Digest: entry.Digest, Size: int64(len(data))}
 	ctx, repository := c.repository(ctx, entry.Repository)
-	if err := oras.CopyGraph(ctx, source, repository, root, oras.DefaultCopyGraphOptions); err != nil || entry.Tag == "" {
+	if err := oras.CopyGraph(ctx, source, repository, root, oras.DefaultCopyGraphOptions); err != nil {
 		return err
+	}
+	if entry.Tag == "" {
+		return nil
 	}
 	return c.pushTag(ctx, repository, root, data, entry.Tag)
 }
@@ -119,10 +122,10 @@ func (a archive) readJSON(name string, into any) ([]byte, error) {
 	if len(data) > ocm.MaxDocumentBytes {
 		return nil, archiveError("%s exceeds the limit of %d bytes", name, ocm.MaxDocumentBytes)
 	}
-	if err == nil {
-		err = json.Unmarshal(data, into)
-	}
 	if err != nil {
+		return nil, archiveError("%s: %v", name, err)
+	}
+	if err := json.Unmarshal(data, into); err != nil {
 		return nil, archiveError("%s: %v", name, err)
 	}
 	return data, nil

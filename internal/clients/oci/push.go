@@ -97,8 +97,12 @@ func (c *Client) pushBlob(ctx context.Context, repository *remote.Repository, bl
 	content := blob.Describe()
 	ctx, cancel := context.WithTimeout(ctx, c.timeout*time.Duration(1+content.Size/bytesPerTimeout))
 	defer cancel()
-	if exists, err := repository.Blobs().Exists(ctx, content); err != nil || exists {
+	exists, err := repository.Blobs().Exists(ctx, content)
+	if err != nil {
 		return err
+	}
+	if exists {
+		return nil
 	}
 	return repository.Blobs().Push(ctx, content, bytes.NewReader(blob.Data))
 }

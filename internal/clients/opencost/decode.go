@@ -92,8 +92,11 @@ func (d *decoder) envelope() error {
 		default:
 			err = d.SkipValue()
 		}
-		if err != nil || d.stopped {
+		if err != nil {
 			return err
+		}
+		if d.stopped {
+			return nil
 		}
 	}
 	if _, err := d.ReadToken(); err != nil {
@@ -138,8 +141,11 @@ func (d *decoder) data() error {
 		if sets > 0 && d.PeekKind() != 0 {
 			return &ResponseError{Kind: ErrShape, Detail: "multiple allocation sets"}
 		}
-		if err := d.set(); err != nil || d.stopped {
+		if err := d.set(); err != nil {
 			return err
+		}
+		if d.stopped {
+			return nil
 		}
 	}
 	_, err := d.ReadToken()

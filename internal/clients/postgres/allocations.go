@@ -76,8 +76,12 @@ func (b Batch) store(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Store
 		return StoreResult{}, nil
 	}
 	if b.NoUsage && !b.Fresh {
-		if keep, err := One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_usage"), b.key())); err != nil || keep {
+		keep, err := One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_usage"), b.key()))
+		if err != nil {
 			return StoreResult{}, err
+		}
+		if keep {
+			return StoreResult{}, nil
 		}
 	}
 	if _, err := tx.Exec(ctx, sqlFile("stage_days")); err != nil {
@@ -100,7 +104,10 @@ func (b Batch) load(ctx context.Context, tx pgx.Tx, rows AllocationRows) (StoreR
 		return StoreResult{}, err
 	}
 	_, err = copyInto(ctx, tx, sqlFile("copy_day_deltas"), rows.Deltas())
-	return StoreResult{Rows: n, Added: n}, err
+	if err != nil {
+		return StoreResult{}, err
+	}
+	return StoreResult{Rows: n, Added: n}, nil
 }
 
 // replace writes only the rows that differ from the stored ones.
@@ -108,8 +115,12 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 	// The checksum cannot help when finalizing, which changes every row, or with
 	// final rows, whose differences must be counted. Absent requests are checked on staged rows.
 	if !b.Finalized && !b.PartlyFinal && !b.AbsentRequests.Any() {
-		if same, err := b.isStored(ctx, tx, rows); err != nil || same {
-			return StoreResult{Rows: rows.Count}, err
+		same, err := b.isStored(ctx, tx, rows)
+		if err != nil {
+			return StoreResult{}, err
+		}
+		if same {
+			return StoreResult{Rows: rows.Count}, nil
 		}
 	}
 	if err := resetStagingTable(ctx, tx); err != nil {
@@ -120,8 +131,11 @@ func (b Batch) replace(ctx context.Context, tx pgx.Tx, rows AllocationRows) (Sto
 		return StoreResult{}, err
 	}
 	lost, keep, err := b.checkRequests(ctx, tx)
-	if err != nil || keep {
-		return StoreResult{NoRequests: lost}, err
+	if err != nil {
+		return StoreResult{}, err
+	}
+	if keep {
+		return StoreResult{NoRequests: lost}, nil
 	}
 	if (b.NoUsage || lost) && b.Finalized {
 		b.Finalized = false

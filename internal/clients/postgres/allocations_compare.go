@@ -17,11 +17,17 @@ import (
 func (b Batch) isStored(ctx context.Context, tx pgx.Tx, rows AllocationRows) (bool, error) {
 	seed := maphash.MakeSeed()
 	stored, err := b.storedChecksum(ctx, tx, seed)
-	if err != nil || stored.count != rows.Count {
+	if err != nil {
 		return false, err
 	}
+	if stored.count != rows.Count {
+		return false, nil
+	}
 	incoming, err := checksumRows(rows.From(), seed)
-	return err == nil && stored == incoming, err
+	if err != nil {
+		return false, err
+	}
+	return stored == incoming, nil
 }
 
 // A rowChecksum is an order-independent sum of row hashes. Different sets collide

@@ -78,7 +78,10 @@ func copyInto(ctx context.Context, tx pgx.Tx, sql string, rows io.Reader) (int64
 	if from.err != nil {
 		return 0, from.err
 	}
-	return tag.RowsAffected(), err
+	if err != nil {
+		return 0, err
+	}
+	return tag.RowsAffected(), nil
 }
 
 // An errorRecorder is a reader that records its last error other than io.EOF.

@@ -57,8 +57,11 @@ func NewAllocationEncoder(b Batch, rows, deltas io.Writer) *AllocationEncoder {
 // Encode writes one row. It returns the error of either writer.
 func (e *AllocationEncoder) Encode(m *collection.Measurement) error {
 	e.buffer = appendAllocation(e.buffer[:0], &e.batch, m)
-	if _, err := e.rows.Write(e.buffer); err != nil || !e.batch.Fresh {
+	if _, err := e.rows.Write(e.buffer); err != nil {
 		return err
+	}
+	if !e.batch.Fresh {
+		return nil
 	}
 
 	key := dayDeltaKey{m.Namespace, m.ControllerKind, m.Controller, m.End.UnixMicro() - m.Start.UnixMicro()}

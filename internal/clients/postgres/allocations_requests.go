@@ -14,7 +14,10 @@ func (b Batch) billedAbsentRequests(ctx context.Context, tx pgx.Tx) (collection.
 		return collection.Requests{}, nil
 	}
 	billed, err := One[collection.Requests](ctx, tx, NewQuery("", sqlFile("billed_by_request"), pgx.StrictNamedArgs{"cluster_id": b.ClusterID, "hour": b.Hour}))
-	return billed.And(b.AbsentRequests), err
+	if err != nil {
+		return collection.Requests{}, err
+	}
+	return billed.And(b.AbsentRequests), nil
 }
 
 // checkRequests reports whether the staged rows have lost b.AbsentRequests, and if so,
@@ -26,8 +29,12 @@ func (b Batch) checkRequests(ctx context.Context, tx pgx.Tx) (lost, keep bool, e
 	args := b.key()
 	args["cpu"] = b.AbsentRequests.CPU
 	args["ram"] = b.AbsentRequests.RAM
-	if keep, err = One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_requests"), args)); err != nil || keep {
-		return keep, keep, err
+	complete, err := One[bool](ctx, tx, NewQuery("", sqlFile("hour_has_requests"), args))
+	if err != nil {
+		return false, false, err
+	}
+	if complete {
+		return true, true, nil
 	}
 	args["history"] = max(b.RequestHistory, 1)
 	lost, err = One[bool](ctx, tx, NewQuery("", sqlFile("requests_lost"), args))

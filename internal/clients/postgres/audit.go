@@ -109,8 +109,11 @@ func RecordedCharges(ctx context.Context, db DB, q ChargeQuery) iter.Seq2[Record
 // final charge or watermark. It reports false if no charge is final.
 func FinalSpan(ctx context.Context, db DB, clusterID string) (Hours, bool, error) {
 	span, err := One[Hours](ctx, db, NewQuery("read which hours are final", sqlFile("final_span"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
-	if span.First.IsZero() { // A watermark alone gives no start.
+	if err != nil {
 		return Hours{}, false, err
+	}
+	if span.First.IsZero() { // A watermark alone gives no start.
+		return Hours{}, false, nil
 	}
 	return span, true, nil
 }

@@ -29,8 +29,11 @@ SELECT pg_advisory_xact_lock(hashtext('finops_charge_sums'), 'stored_charge_sums
 func FillSums(ctx context.Context, pool *pgxpool.Pool) (months int, err error) {
 	for {
 		pending, err := One[bool](ctx, pool, NewQuery("find the pending sums", "SELECT EXISTS (SELECT FROM pending_charge_sums)"))
-		if err != nil || !pending {
+		if err != nil {
 			return months, err
+		}
+		if !pending {
+			return months, nil
 		}
 		completed, err := FillSumsOnce(ctx, pool, FillStep)
 		if err != nil {
@@ -59,12 +62,16 @@ func FillSumsOnce(ctx context.Context, pool *pgxpool.Pool, size int) (completed 
 		if errors.Is(err, pgx.ErrNoRows) {
 			return nil
 		}
+		if err != nil {
+			return err
+		}
 		if s.Dropped { // The sums of only some Subscriptions would pass for the whole month.
 			s.FirstUID = uuid.Nil.String()
 			s.LastUID = uuid.Max.String()
 		}
 		progress := "UPDATE pending_charge_sums SET next_uid = @last_uid WHERE cluster_id = @cluster_id AND month = @month"
-		if completed = s.LastUID == uuid.Max.String(); completed {
+		completed = s.LastUID == uuid.Max.String()
+		if completed {
 			progress = "DELETE FROM pending_charge_sums WHERE cluster_id = @cluster_id AND month = @month"
 		}
 		args := pgx.NamedArgs{"cluster_id": s.ClusterID, "month": s.Month, "first_uid": s.FirstUID, "last_uid": s.LastUID}
@@ -72,21 +79,27 @@ func FillSumsOnce(ctx context.Context, pool *pgxpool.Pool, size int) (completed 
 			"DELETE FROM stored_charge_sums WHERE cluster_id = @cluster_id AND month = @month AND subscription_uid BETWEEN @first_uid AND @last_uid",
 			sqlFile("fill_sums"), progress,
 		} {
-			if err == nil {
-				err = exec(ctx, tx, NewQuery("add up the charges of "+month(s.Month), sql, args))
+			if err := exec(ctx, tx, NewQuery("add up the charges of "+month(s.Month), sql, args)); err != nil {
+				return err
 			}
 		}
-		return err
+		return nil
 	})
-	return completed && err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return completed, nil
 }
 
-// NextSummedMonth returns the first month in which p has sums or charges, or a zero Period.
+// NextSummedMonth returns the first month in which p has sums or charges, or the zero Month.
 func NextSummedMonth(ctx context.Context, db DB, clusterID string, p bill.Period) (bill.Month, error) {
 	next, err := One[time.Time](ctx, db, NewQuery("find the next month with charges", sqlFile("next_summed_month"),
 		pgx.StrictNamedArgs{"cluster_id": clusterID, "from": p.Month().Start(), "to": p.To}))
-	if err != nil || next.IsZero() {
+	if err != nil {
 		return 0, err
+	}
+	if next.IsZero() {
+		return 0, nil
 	}
 	return bill.MonthOf(next), nil
 }

@@ -40,20 +40,24 @@ func (r *chargeRow) each(charges iter.Seq2[Charge, error], extra ...any) iter.Se
 			&r.finalized, &r.offering, &r.subscriptionVersion, &r.priceBook,
 		}, extra...)
 		for c, err := range charges {
-			if err == nil {
-				err = r.set(&c)
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if err := r.set(&c); err != nil {
+				yield(nil, err)
+				return
 			}
 			values[0] = nil
-			if err == nil && !c.Details.IsZero() {
-				values[0], err = json.Marshal(c.Details)
+			if !c.Details.IsZero() {
+				if values[0], err = json.Marshal(c.Details); err != nil {
+					yield(nil, err)
+					return
+				}
 			}
 			values[1] = nil
 			if c.ExactPrice != nil {
 				values[1] = truncatedNumeric(c.ExactPrice)
-			}
-			if err != nil {
-				yield(nil, err)
-				return
 			}
 			if !yield(values, nil) {
 				return

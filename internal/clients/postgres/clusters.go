@@ -24,9 +24,10 @@ func ClaimCluster(ctx context.Context, db DB, o Owner) error {
 	}
 	holder, err := clusterHolder(ctx, db, o.ClusterID)
 	if errors.Is(err, pgx.ErrNoRows) {
-		if _, err = db.Exec(ctx, sqlFile("claim_cluster"), pgx.StrictNamedArgs{"cluster_id": o.ClusterID, "identity": o.Identity}); err == nil {
-			holder, err = clusterHolder(ctx, db, o.ClusterID)
+		if _, err := db.Exec(ctx, sqlFile("claim_cluster"), pgx.StrictNamedArgs{"cluster_id": o.ClusterID, "identity": o.Identity}); err != nil {
+			return fmt.Errorf("cannot claim cluster id %q: %w", o.ClusterID, err)
 		}
+		holder, err = clusterHolder(ctx, db, o.ClusterID)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot claim cluster id %q: %w", o.ClusterID, err)
@@ -53,8 +54,11 @@ func FormerClusterIDs(ctx context.Context, db DB, o Owner) ([]string, error) {
 // claim, Subscription, charge or collected hour.
 func RequireCluster(ctx context.Context, db DB, clusterID string) error {
 	found, err := clusterIDs(ctx, db, sqlFile("known_cluster"), clusterID)
-	if err != nil || len(found) > 0 {
+	if err != nil {
 		return err
+	}
+	if len(found) > 0 {
+		return nil
 	}
 	others, err := clusterIDs(ctx, db, "SELECT cluster_id FROM cluster_ids ORDER BY cluster_id")
 	if err != nil {

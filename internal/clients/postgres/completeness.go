@@ -98,8 +98,12 @@ func ChargeCoverages(ctx context.Context, db DB, clusterID, uid string, hours Ho
 // not exist yet.
 func supersededByUID(ctx context.Context, db DB, clusterID string) (map[string]bool, error) {
 	superseded := map[string]bool{}
-	if found, err := One[bool](ctx, db, NewQuery("", "SELECT to_regclass('missing_subscriptions') IS NOT NULL")); err != nil || !found {
-		return superseded, err
+	found, err := One[bool](ctx, db, NewQuery("", "SELECT to_regclass('missing_subscriptions') IS NOT NULL"))
+	if err != nil {
+		return nil, err
+	}
+	if !found {
+		return superseded, nil
 	}
 	rows, err := All[struct {
 		UID        string

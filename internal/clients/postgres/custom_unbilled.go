@@ -56,8 +56,11 @@ func CountUnselected(ctx context.Context, db DB, q SelectionQuery, meters []mete
 	const purpose = "count the unselected usage of custom meters"
 	all := CustomQuery{ClusterID: q.ClusterID, Meters: meters, First: q.Hours.First, End: q.Hours.End}
 	due, err := All[UnbilledKey](ctx, db, NewQuery(purpose, sqlFile("uncounted_meter_hours"), all.args()))
-	if err != nil || len(due) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if len(due) == 0 {
+		return nil, nil
 	}
 	isDue := make(map[UnbilledKey]bool, len(due))
 	counted := make([]CustomUnbilled, len(due))

@@ -116,8 +116,12 @@ type BookedShare struct {
 // BookedShares returns the idle shares of one Subscription. There are none until the
 // month is closed.
 func (m IdleMonth) BookedShares(ctx context.Context, uid string) ([]BookedShare, error) {
-	if sharing, err := m.SharingOfferings(ctx); err != nil || len(sharing) == 0 {
+	sharing, err := m.SharingOfferings(ctx)
+	if err != nil {
 		return nil, err
+	}
+	if len(sharing) == 0 {
+		return nil, nil
 	}
 	args := m.args()
 	args["uid"] = uid

@@ -60,17 +60,22 @@ func Locate(ctx context.Context, cfg Config) (use Location, unused []Location, e
 
 	err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error {
 		var stored []Location
-		if use, stored, err = storedLocations(ctx, tx, configured); err != nil || len(stored) == 0 {
+		use, stored, err = storedLocations(ctx, tx, configured)
+		if err != nil {
 			return err
+		}
+		if len(stored) == 0 {
+			return nil
 		}
 		use = stored[0]
 		if len(stored) == 1 {
 			return nil
 		}
 		candidates, err := readCandidates(ctx, tx, stored)
-		if err == nil {
-			use, unused, err = chooseLocation(configured, cfg.Owner.Identity, candidates)
+		if err != nil {
+			return err
 		}
+		use, unused, err = chooseLocation(configured, cfg.Owner.Identity, candidates)
 		return err
 	})
 	if err != nil {

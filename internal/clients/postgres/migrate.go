@@ -60,8 +60,12 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if done, err := state.upToDate(latest, cfg.AllowNewerSchema); done || err != nil {
+	done, err := state.upToDate(latest, cfg.AllowNewerSchema)
+	if err != nil {
 		return err
+	}
+	if done {
+		return nil
 	}
 
 	config := pool.Config().ConnConfig
@@ -71,8 +75,12 @@ func upgrade(ctx context.Context, pool *pgxpool.Pool, cfg Config) error {
 		if err != nil {
 			return err
 		}
-		if done, err := state.upToDate(latest, cfg.AllowNewerSchema); done || err != nil {
+		done, err := state.upToDate(latest, cfg.AllowNewerSchema)
+		if err != nil {
 			return err
+		}
+		if done {
+			return nil
 		}
 		if err := prepareSchema(ctx, pool, cfg, state); err != nil {
 			return err
@@ -151,10 +159,11 @@ func openSQL(ctx context.Context, config *pgx.ConnConfig) *sql.DB {
 	dial := config.DialFunc
 	config.DialFunc = func(dialCtx context.Context, network, addr string) (net.Conn, error) {
 		conn, err := dial(dialCtx, network, addr)
-		if err == nil {
-			context.AfterFunc(ctx, func() { _ = conn.Close() })
+		if err != nil {
+			return nil, err
 		}
-		return conn, err
+		context.AfterFunc(ctx, func() { _ = conn.Close() })
+		return conn, nil
 	}
 	return stdlib.OpenDB(*config)
 }

@@ -42,11 +42,18 @@ func rejectIgnoredSchema(ctx context.Context, cfg Config) error {
 			return nil
 		}
 		installed, err := One[bool](ctx, conn, NewQuery("", "SELECT coalesce(has_table_privilege(to_regclass($1), 'SELECT'), false)", versionTable))
-		if err != nil || !installed {
+		if err != nil {
 			return err
 		}
-		if found, err := clusterIDs(ctx, conn, sqlFile("known_cluster"), cfg.Owner.ClusterID); err != nil || len(found) == 0 {
+		if !installed {
+			return nil
+		}
+		found, err := clusterIDs(ctx, conn, sqlFile("known_cluster"), cfg.Owner.ClusterID)
+		if err != nil {
 			return err
+		}
+		if len(found) == 0 {
+			return nil
 		}
 		return fmt.Errorf("cannot create the tables in schema %q: cluster %q already has rows in the role's default schema, and a second copy would "+
 			"charge every hour again; if the pooler used to ignore search_path, unset FINOPS_DB_SCHEMA; "+

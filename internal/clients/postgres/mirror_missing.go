@@ -54,9 +54,10 @@ func (s Subscription) document() ([]byte, error) {
 		return nil, err
 	}
 	document, err := json.Marshal(row)
-	if err == nil {
-		document, err = replaceNULsInJSON(document)
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode subscription \"%s/%s\" for the mirror: %w", s.Namespace, s.Name, err)
 	}
+	document, err = replaceNULsInJSON(document)
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode subscription \"%s/%s\" for the mirror: %w", s.Namespace, s.Name, err)
 	}

@@ -87,20 +87,26 @@ func (a Adoption) needsLink() bool { return !a.Linked() && a.Ownership == SameAc
 func AdoptSubscriptions(
 	ctx context.Context, pool *pgxpool.Pool, clusterID string, at time.Time, candidates []RestoreCandidate,
 ) (map[string]Adoption, error) {
-	var matches []Adoption
-	unknown, err := queryCandidates[string](ctx, pool, sqlFile("add_restore_evidence"), clusterID, withEvidence(candidates))
-	if err == nil {
-		matches, err = matchRestores(ctx, pool, clusterID, candidates)
+	failed := func(err error) error {
+		return fmt.Errorf("cannot check whether %d subscriptions were restored: %w", len(candidates), err)
 	}
-	if err == nil && slices.ContainsFunc(matches, Adoption.needsLink) {
+	unknown, err := queryCandidates[string](ctx, pool, sqlFile("add_restore_evidence"), clusterID, withEvidence(candidates))
+	if err != nil {
+		return nil, failed(err)
+	}
+	matches, err := matchRestores(ctx, pool, clusterID, candidates)
+	if err != nil {
+		return nil, failed(err)
+	}
+	if slices.ContainsFunc(matches, Adoption.needsLink) {
 		// Read committed, so that the second match sees what the lock's previous holder wrote.
 		err = pgx.BeginTxFunc(ctx, pool, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
 			matches, err = addRestores(ctx, tx, clusterID, at, candidates)
 			return err
 		})
-	}
-	if err != nil {
-		return nil, fmt.Errorf("cannot check whether %d subscriptions were restored: %w", len(candidates), err)
+		if err != nil {
+			return nil, failed(err)
+		}
 	}
 	results := make(map[string]Adoption, len(matches))
 	for _, m := range matches {

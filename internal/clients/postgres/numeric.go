@@ -94,7 +94,9 @@ func decodeNumeric(into *charge.Scaled, value []byte) {
 	count := max(whole, len(digits)/2)                          // Trailing zeros are not sent.
 	into.Digits = 4 * (count - whole)
 	for i := 0; i < count; {
-		var chunk, shift int64 = 0, 1 // Four digits fit into an int64.
+		// Four base-10,000 digits fit into an int64.
+		chunk := int64(0)
+		shift := int64(1)
 		for end := min(i+4, count); i < end; i++ {
 			chunk *= 10_000
 			shift *= 10_000

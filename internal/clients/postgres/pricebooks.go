@@ -119,7 +119,10 @@ func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.T
 	if errors.Is(err, pgx.ErrNoRows) { // Another collector inserted it first.
 		id, err = One[int64](ctx, db, find)
 	}
-	return PriceBookRow{ID: id, Currency: b.Currency}, err
+	if err != nil {
+		return PriceBookRow{}, err
+	}
+	return PriceBookRow{ID: id, Currency: b.Currency}, nil
 }
 
 // LastPriceBook returns the last valid content of a PriceBook, or nil if none was

@@ -137,7 +137,8 @@ func target(row any, c pgconn.FieldDescription) any {
 	v := reflect.ValueOf(row).Elem()
 	if v.Kind() == reflect.Struct && v.Type() != reflect.TypeFor[time.Time]() {
 		for name := range strings.SplitSeq(strings.ReplaceAll(c.Name, "_", ""), ".") {
-			if v = v.FieldByNameFunc(func(field string) bool { return strings.EqualFold(field, name) }); !v.CanSet() {
+			v = v.FieldByNameFunc(func(field string) bool { return strings.EqualFold(field, name) })
+			if !v.CanSet() {
 				return nil
 			}
 		}

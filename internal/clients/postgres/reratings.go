@@ -45,8 +45,11 @@ func AddRerating(ctx context.Context, tx pgx.Tx, clusterID string, r Rerating, n
 			clusterID, r.ID, r.Month.Start(), binaryUID(r.RootUID), r.Namespaces, r.Reason, r.PricesJSON, now.Truncate(time.Second),
 			earlier + 1, r.Meters, r.Hours.From, r.Hours.To, r.Covered, len(r.Quantities) > 0,
 		})
-	if err != nil || len(r.Quantities) == 0 { // Most re-ratings need no privilege on the next table.
+	if err != nil {
 		return err
+	}
+	if len(r.Quantities) == 0 { // Most re-ratings need no privilege on the next table.
+		return nil
 	}
 	scaled := func(n *big.Int) pgtype.Numeric {
 		return pgtype.Numeric{Int: n, Exp: -charge.QuantityDigits, Valid: true}

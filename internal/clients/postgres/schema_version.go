@@ -31,8 +31,12 @@ func RequireCurrentSchema(ctx context.Context, pool *pgxpool.Pool, schema string
 		return fmt.Errorf("cannot find the provider's tables in database %q: check POSTGRES_CONNECTION_STRING and FINOPS_DB_SCHEMA",
 			pool.Config().ConnConfig.Database)
 	}
-	if current, err := state.upToDate(latest, false); current || err != nil {
+	current, err := state.upToDate(latest, false)
+	if err != nil {
 		return err
+	}
+	if current {
+		return nil
 	}
 	return fmt.Errorf("cannot use schema %q: it is at version %d and this release needs %d; "+
 		"upgrade the provider or run \"provider-finops migrate\"", state.Home, state.Version, latest)

@@ -49,14 +49,23 @@ func ExtendSourceWindows(ctx context.Context, db DB, indexes []int, firstHours [
 // whether any source is left unmatched.
 func (s Scope) recordMatches(ctx context.Context, db DB, end time.Time, custom []meter.Name) (bool, error) {
 	earliest, err := One[time.Time](ctx, db, NewQuery("", sqlFile("drop_matched_sources"), pgx.StrictNamedArgs{"cluster_id": s.ClusterID}))
-	for step := 3 * time.Hour; err == nil && !earliest.IsZero() && earliest.Before(end); step = 24 * time.Hour {
+	if err != nil {
+		return false, err
+	}
+	for step := 3 * time.Hour; !earliest.IsZero() && earliest.Before(end); step = 24 * time.Hour {
 		first := end.Add(-min(step, end.Sub(earliest)))
 		earliest, err = One[time.Time](ctx, db, NewQuery("", sqlFile("usage_matches")+sqlFile("record_matched_sources"), s.during(Hours{First: first, End: end})))
-		if err == nil && !earliest.IsZero() && len(custom) > 0 {
+		if err != nil {
+			return false, err
+		}
+		if !earliest.IsZero() && len(custom) > 0 {
 			q := CustomQuery{ClusterID: s.ClusterID, Meters: custom, First: first, End: end}
 			earliest, err = One[time.Time](ctx, db, NewQuery("", sqlFile("custom_matches")+sqlFile("record_matched_sources"), q.args()))
+			if err != nil {
+				return false, err
+			}
 		}
 		end = first
 	}
-	return !earliest.IsZero(), err
+	return !earliest.IsZero(), nil
 }

@@ -102,12 +102,15 @@ func (c *Client) Each(ctx context.Context, q Query, visit func(*series.Series) e
 		return c.unavailable(err)
 	}
 	response, err := c.send(ctx, q, token, http.MethodPost)
-	if err == nil && refusesPost(response.StatusCode) {
-		_ = response.Body.Close()
-		response, err = c.send(ctx, q, token, http.MethodGet)
-	}
 	if err != nil {
 		return c.unavailable(err)
+	}
+	if refusesPost(response.StatusCode) {
+		_ = response.Body.Close()
+		response, err = c.send(ctx, q, token, http.MethodGet)
+		if err != nil {
+			return c.unavailable(err)
+		}
 	}
 	defer response.Body.Close() //nolint:errcheck // A close error does not affect the data read.
 

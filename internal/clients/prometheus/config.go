@@ -86,7 +86,8 @@ func parseHeaders(text string) (http.Header, error) {
 	}
 	headers := http.Header{}
 	for i, entry := range strings.Split(text, separator) {
-		if entry = strings.TrimSpace(entry); entry == "" {
+		entry = strings.TrimSpace(entry)
+		if entry == "" {
 			continue
 		}
 		m := headerLine.FindStringSubmatch(entry)

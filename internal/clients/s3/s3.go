@@ -100,8 +100,12 @@ func (b *Bucket) Put(ctx context.Context, key, origin, contentType string, conte
 		err = put(false)
 	case code == minio.PreconditionFailed:
 		// The writer may have been the library's own first attempt.
-		if exists, err := b.check(ctx, key, origin); exists || err != nil {
+		exists, err := b.check(ctx, key, origin)
+		if err != nil {
 			return err
+		}
+		if exists {
+			return nil
 		}
 	}
 	return b.describe(err)

@@ -71,7 +71,8 @@ func New(c Config) (*Sender, error) {
 		return nil, errors.New("a login needs TLS and a password")
 	}
 	if c.Port == 0 {
-		switch c.Port = 587; c.Security {
+		c.Port = 587
+		switch c.Security {
 		case Implicit:
 			c.Port = 465
 		case None:
@@ -157,10 +158,11 @@ func (s *Sender) options(ctx context.Context) []mail.Option {
 		mail.WithPort(c.Port), mail.WithTLSPolicy(policy), mail.WithTLSConfig(s.tls), mail.WithTimeout(c.Timeout), mail.WithoutNoop(),
 		mail.WithDialContextFunc(func(_ context.Context, network, address string) (net.Conn, error) {
 			conn, err := dial(ctx, network, address)
-			if err == nil {
-				context.AfterFunc(ctx, func() { _ = conn.Close() })
+			if err != nil {
+				return nil, err
 			}
-			return conn, err
+			context.AfterFunc(ctx, func() { _ = conn.Close() })
+			return conn, nil
 		}),
 	}
 	if c.Username == "" {

@@ -30,14 +30,17 @@ func NewInformer(lw toolscache.ListerWatcher, example runtime.Object, resync tim
 func paginated(lw toolscache.ListerWatcherWithContext) toolscache.ListerWatcher {
 	pages := pager.New(func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
 		page, err := lw.ListWithContext(ctx, o)
-		if list, ok := page.(*v1alpha1.SubscriptionList); ok && err == nil {
+		if err != nil {
+			return nil, err
+		}
+		if list, ok := page.(*v1alpha1.SubscriptionList); ok {
 			// The cache's transform would run only after the last page.
 			for i := range list.Items {
 				list.Items[i].ManagedFields = nil
 				compact.Subscription(&list.Items[i])
 			}
 		}
-		return page, err
+		return page, nil
 	})
 	pages.FullListIfExpired = false // The informer lists again instead.
 

@@ -103,12 +103,12 @@ func setupLater(ctx context.Context, mgr ctrl.Manager, o reconciler.Options, wai
 	crdGate := new(gate.Gate[schema.GroupVersionKind])
 	for _, p := range waiting {
 		crdGate.Register(func() {
-			err := waitForDiscovery(ctx, mgr.GetRESTMapper(), p.kinds)
-			if err == nil {
-				o.Logger.Info("CRDs established, starting controllers", "kinds", kindNames(p.kinds))
-				err = p.setup()
+			if err := waitForDiscovery(ctx, mgr.GetRESTMapper(), p.kinds); err != nil {
+				failures.errs <- err
+				return
 			}
-			if err != nil {
+			o.Logger.Info("CRDs established, starting controllers", "kinds", kindNames(p.kinds))
+			if err := p.setup(); err != nil {
 				failures.errs <- err
 			}
 		}, p.kinds...)

@@ -32,17 +32,18 @@ func checkAPIService(ctx context.Context, c rest.Interface) error {
 	}
 	body, err := c.Get().AbsPath("apis/apiregistration.k8s.io/v1/apiservices", name).
 		SetHeader("Accept", "application/json").Timeout(requestTimeout).DoRaw(ctx)
-	if err == nil {
-		err = json.Unmarshal(body, &apiService)
-	}
-	switch service := apiService.Spec.Service; {
+	switch {
 	case kerrors.IsNotFound(err):
 		return nil
 	case kerrors.IsForbidden(err):
 		return fmt.Errorf("RBAC denies reading APIService %s: bind ClusterRole solar-catalog-controller to the controller's ServiceAccount", name)
 	case err != nil:
 		return fmt.Errorf("cannot read APIService %s: %w", name, err)
-	case service != nil:
+	}
+	if err := json.Unmarshal(body, &apiService); err != nil {
+		return fmt.Errorf("cannot read APIService %s: %w", name, err)
+	}
+	if service := apiService.Spec.Service; service != nil {
 		return fmt.Errorf("%w: APIService %s points to Service %s/%s; uninstall the catalog, including its webhook configuration, or that server",
 			errForeignAPI, name, service.Namespace, service.Name)
 	}

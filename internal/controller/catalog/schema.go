@@ -43,10 +43,13 @@ func missingFields(ctx context.Context, c rest.Interface) ([]string, error) {
 	}
 	body, err := c.Get().AbsPath("openapi/v3/apis", v1alpha1.GroupVersion.String()).
 		SetHeader("Accept", "application/json").Timeout(requestTimeout).DoRaw(ctx)
-	if err == nil {
-		err = json.Unmarshal(body, &document)
+	if kerrors.IsNotFound(err) { // It is published shortly after the kinds.
+		return slices.Clone(requiredFields), nil
 	}
-	if err != nil && !kerrors.IsNotFound(err) { // It is published shortly after the kinds.
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the OpenAPI document of %s: %w", v1alpha1.GroupVersion, err)
+	}
+	if err := json.Unmarshal(body, &document); err != nil {
 		return nil, fmt.Errorf("cannot read the OpenAPI document of %s: %w", v1alpha1.GroupVersion, err)
 	}
 

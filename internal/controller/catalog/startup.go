@@ -72,10 +72,11 @@ func (s *startup) NeedLeaderElection() bool { return false }
 
 // Start implements manager.Runnable.
 func (s *startup) Start(ctx context.Context) error {
-	if err := s.run(ctx); ctx.Err() == nil {
-		return err
+	err := s.run(ctx)
+	if ctx.Err() != nil {
+		return nil //nolint:nilerr // A shutdown is no failure.
 	}
-	return nil
+	return err
 }
 
 func (s *startup) run(ctx context.Context) error {

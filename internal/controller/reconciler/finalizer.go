@@ -46,8 +46,12 @@ func withFinalizers(s *StatusWriter, k Kind) managed.ReconcilerOption {
 		AddFinalizerFn: func(context.Context, resource.Object) error { return nil },
 		RemoveFinalizerFn: func(ctx context.Context, o resource.Object) error {
 			if k.CanRemoveFinalizer != nil {
-				if allowed, err := k.CanRemoveFinalizer(ctx, o); err != nil || !allowed {
+				allowed, err := k.CanRemoveFinalizer(ctx, o)
+				if err != nil {
 					return err
+				}
+				if !allowed {
+					return nil
 				}
 			}
 			if !meta.FinalizerExists(o, k.Finalizer) {

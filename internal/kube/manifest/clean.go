@@ -87,7 +87,8 @@ func diagnose(text []byte, failure error) error {
 		culprit := 0
 		number := 0
 		for line := range bytes.Lines(text) {
-			if number++; culprit < max(reported-1, 1) && m.pattern.Match(line) {
+			number++
+			if culprit < max(reported-1, 1) && m.pattern.Match(line) {
 				culprit = number
 			}
 		}

@@ -55,11 +55,13 @@ func Conditions(obj client.Object) ([]metav1.Condition, error) {
 		} `json:"status"`
 	}
 	text, err := json.Marshal(obj)
-	if err == nil {
-		err = json.Unmarshal(text, &decoded)
+	if err != nil {
+		return nil, err
 	}
-
-	return decoded.Status.Conditions, err
+	if err := json.Unmarshal(text, &decoded); err != nil {
+		return nil, err
+	}
+	return decoded.Status.Conditions, nil
 }
 
 // WaitGone waits until obj no longer exists.

@@ -69,7 +69,8 @@ func New(seed uint64, first time.Time, hours int) *Workload {
 	w.Relabelled = w.Relabelled && (w.HasStart || !w.Resets)
 
 	span := time.Duration(hours) * time.Hour
-	g.born, g.rate = first.Add(g.between(0, span/2)), 1+g.Int64N(5000)
+	g.born = first.Add(g.between(0, span/2))
+	g.rate = 1 + g.Int64N(5000)
 	if chance(3) {
 		g.born = g.born.Truncate(time.Hour).Add(time.Hour - g.between(0, 90*time.Second))
 	}

@@ -45,7 +45,8 @@ func (cfg Config) converged(ctx context.Context) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if quiet++; !maps.Equal(last, now) {
+		quiet++
+		if !maps.Equal(last, now) {
 			last = now
 			quiet = 0
 			changes++

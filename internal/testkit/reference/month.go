@@ -100,7 +100,8 @@ func (h *History) addUsage(m *Month, hour time.Time, meter string) {
 		own := who.total(hour, rows...)
 		divisor.Add(divisor, own)
 		m.Amounts[m.item(record, meter, p.book.Currency)] += floor(product(own, new(big.Rat).SetInt(p.meter.unitPrice(rate))))
-		if cost := h.Hours[hour].Idle[meter].valued(rate, p.book.Currency); p.shareIdle && !h.Waived[m.start] && own.Sign() > 0 {
+		cost := h.Hours[hour].Idle[meter].valued(rate, p.book.Currency)
+		if p.shareIdle && !h.Waived[m.start] && own.Sign() > 0 {
 			shares = append(shares, Share{Item: m.item(record, meter, p.book.Currency), Hour: hour, Quantity: own, Cost: cost})
 		}
 	}

@@ -45,11 +45,13 @@ func checkAccountsAndSets(live client.Reader, next admission.Handler) admission.
 
 func checkCostJob(req admission.Request) admission.Response {
 	j := &v1alpha1.CostJob{}
-	err := json.Unmarshal(req.Object.Raw, j)
-	if err == nil && j.Spec.Type == v1alpha1.CostJobTypeMonthClose {
-		err = monthclose.Validate(j.Spec.MonthClose)
+	if err := json.Unmarshal(req.Object.Raw, j); err != nil {
+		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
 	}
-	if err != nil {
+	if j.Spec.Type != v1alpha1.CostJobTypeMonthClose {
+		return admission.Allowed("")
+	}
+	if err := monthclose.Validate(j.Spec.MonthClose); err != nil {
 		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
 	}
 	return admission.Allowed("")

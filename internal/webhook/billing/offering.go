@@ -42,7 +42,10 @@ func (v *offerings) create(ctx context.Context, req admission.Request) (denial, 
 		return denial{string(failure.Reason), failure.Message}, nil
 	}
 	verdict, err := offer.Acyclic(objects.OfferingView(o), v.required(ctx))
-	return denial{string(verdict.Reason), verdict.Message}, err
+	if err != nil {
+		return denial{}, err
+	}
+	return denial{string(verdict.Reason), verdict.Message}, nil
 }
 
 // required returns a lookup that fails once ctx is done. It skips legacy

@@ -104,12 +104,16 @@ func (h *handler) admitProfile(ctx context.Context, req admission.Request) (deni
 		return "", nil
 	}
 	var release v1alpha1.Release
-	v := version{key: client.ObjectKey{Namespace: req.Namespace}}
-	if err = h.live.Get(ctx, client.ObjectKey{Namespace: req.Namespace, Name: profile.Spec.ReleaseRef.Name}, &release); err == nil {
-		v, err = h.readVersion(ctx, versionKey(req.Namespace, &release))
-	}
+	err = h.live.Get(ctx, client.ObjectKey{Namespace: req.Namespace, Name: profile.Spec.ReleaseRef.Name}, &release)
 	if client.IgnoreNotFound(err) != nil {
 		return "", err
+	}
+	v := version{key: client.ObjectKey{Namespace: req.Namespace}}
+	if err == nil { // The Release exists.
+		v, err = h.readVersion(ctx, versionKey(req.Namespace, &release))
+		if err != nil {
+			return "", err
+		}
 	}
 	if profile.Spec.Layer == v1alpha1.ComponentLayerInfrastructure {
 		if v.layer == v1alpha1.ComponentLayerApplication {
@@ -144,8 +148,11 @@ func (h *handler) authorize(ctx context.Context, user authenticationv1.UserInfo,
 	for name, values := range user.Extra {
 		review.Spec.Extra[name] = authorizationv1.ExtraValue(values)
 	}
-	if err := h.reviews.Create(ctx, review); err != nil || review.Status.Allowed {
+	if err := h.reviews.Create(ctx, review); err != nil {
 		return "", err
+	}
+	if review.Status.Allowed {
+		return "", nil
 	}
 	denial = fmt.Sprintf("release of infrastructure component versions needs verb %q on %s in namespace %q", verb, resource, v.key.Namespace)
 	if v.layer == "" {

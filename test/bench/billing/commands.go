@@ -89,7 +89,10 @@ func billDuration(q billQuery) measure {
 			return bench.Measurement{}, err
 		}
 		stats, _, err := f.bill(ctx, q)
-		return duration(stats, baseline), err
+		if err != nil {
+			return bench.Measurement{}, err
+		}
+		return duration(stats, baseline), nil
 	}
 }
 
@@ -122,5 +125,8 @@ func closeDuration(ctx context.Context, f *fixture) (bench.Measurement, error) {
 		return bench.Measurement{}, err
 	}
 	stats, err := f.closeMonth(ctx)
-	return duration(stats, baseline), err
+	if err != nil {
+		return bench.Measurement{}, err
+	}
+	return duration(stats, baseline), nil
 }

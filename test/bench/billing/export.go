@@ -52,8 +52,11 @@ func exportDuration(ctx context.Context, f *fixture) (bench.Measurement, error) 
 		return bench.Measurement{}, err
 	}
 	stats, err := f.run(ctx, &got, "export", "--period", month, "--format", "csv")
-	if err == nil && got != want {
-		err = fmt.Errorf("the %d exported rows differ from the %d rows of the baseline", got.rows, want.rows)
+	if err != nil {
+		return bench.Measurement{}, err
 	}
-	return duration(stats, baseline), err
+	if got != want {
+		return bench.Measurement{}, fmt.Errorf("the %d exported rows differ from the %d rows of the baseline", got.rows, want.rows)
+	}
+	return duration(stats, baseline), nil
 }

@@ -164,7 +164,10 @@ func (f *fixture) bestBaseline(ctx context.Context, query string) (time.Duration
 		return 0, err
 	}
 	second, err := f.baseline(ctx, io.Discard, query)
-	return min(first, second), err
+	if err != nil {
+		return 0, err
+	}
+	return min(first, second), nil
 }
 
 // duration compares a run of the plugin with its baseline.

@@ -82,10 +82,13 @@ func (f *fixture) chargeHour(ctx context.Context, provider *runner.Runner, pinne
 	err = f.pool.QueryRow(ctx, `
 		SELECT (SELECT coalesce(sum(amount_micros), 0) FROM subscription_charges WHERE cluster_id = 'bench' AND window_start = $1 AND finalized),
 		       (SELECT sum(amount) FROM day_charges WHERE hour = $2)`, ended, monthStart.Add(time.Duration(ended.Hour())*time.Hour)).Scan(&got, &want)
-	if patched := api.Patched.Load(); err == nil && (got != want || patched != int64(f.size)) {
-		err = fmt.Errorf("the run at %s charged %d micros and wrote %d statuses, want %d and %d", pinned.Format(time.DateTime), got, patched, want, f.size)
+	if err != nil {
+		return stats, err
 	}
-	return stats, err
+	if patched := api.Patched.Load(); got != want || patched != int64(f.size) {
+		return stats, fmt.Errorf("the run at %s charged %d micros and wrote %d statuses, want %d and %d", pinned.Format(time.DateTime), got, patched, want, f.size)
+	}
+	return stats, nil
 }
 
 // uid returns the uid that objects.sql gives to a name.

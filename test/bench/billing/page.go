@@ -45,7 +45,10 @@ func (f *fixture) fasterLoad(ctx context.Context, now time.Time) (float64, error
 		return 0, err
 	}
 	second, err := f.loadPage(ctx, now)
-	return min(first, second), err
+	if err != nil {
+		return 0, err
+	}
+	return min(first, second), nil
 }
 
 func inBrowserDir(ctx context.Context, name string, args ...string) *exec.Cmd {

@@ -56,8 +56,11 @@ func (r *discoveryRun) readBare(ctx context.Context, method string) (float64, er
 
 func readTag(ctx context.Context, method, repositoryURL, tag string) error {
 	data, err := send(ctx, method, repositoryURL+"/manifests/"+tag)
-	if err != nil || method == http.MethodHead {
+	if err != nil {
 		return err
+	}
+	if method == http.MethodHead {
+		return nil
 	}
 	var manifest v1.Manifest
 	if err := json.Unmarshal(data, &manifest); err != nil {

@@ -184,9 +184,11 @@ func (f *fleet) patch(ctx context.Context) (patchCost, error) {
 	if err := f.awaitIdle(ctx); err != nil {
 		return cost, err
 	}
-	cost.cpu, cpuErr = f.cpuSince(ctx, cpu)
-	if cost.writes, err = f.writes(ctx); err != nil || cpuErr != nil {
-		return cost, errors.Join(err, cpuErr)
+	if cost.cpu, err = f.cpuSince(ctx, cpu); err != nil {
+		return cost, err
+	}
+	if cost.writes, err = f.writes(ctx); err != nil {
+		return cost, err
 	}
 	for resource, n := range before {
 		cost.writes[resource] -= n

@@ -20,7 +20,10 @@ type fixture struct{ *runner.Runner }
 
 func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	r, err := runner.New(ctx, env, "charging")
-	return &fixture{r}, err
+	if err != nil {
+		return nil, err
+	}
+	return &fixture{r}, nil
 }
 
 // run executes the charge run scheduled for the hour pinned, with the clock a few

@@ -32,7 +32,10 @@ type fixture struct {
 
 func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	r, err := runner.New(ctx, env, "collect")
-	return &fixture{Runner: r, pinned: time.Now().UTC().Truncate(time.Hour)}, err
+	if err != nil {
+		return nil, err
+	}
+	return &fixture{Runner: r, pinned: time.Now().UTC().Truncate(time.Hour)}, nil
 }
 
 // serve starts the fake OpenCost and API servers.
@@ -132,10 +135,13 @@ func (r *fixture) collect(ctx context.Context, pool *pgxpool.Pool, want int) (ru
 		return stats, err
 	}
 	var rows int
-	if err = pool.QueryRow(ctx, "SELECT count(*) FROM provider_allocations").Scan(&rows); err == nil && rows != want {
-		err = fmt.Errorf("%d rows were collected, want %d", rows, want)
+	if err := pool.QueryRow(ctx, "SELECT count(*) FROM provider_allocations").Scan(&rows); err != nil {
+		return stats, err
 	}
-	return stats, err
+	if rows != want {
+		return stats, fmt.Errorf("%d rows were collected, want %d", rows, want)
+	}
+	return stats, nil
 }
 
 // dumpRows writes the rows to a file in primary key order.

@@ -31,12 +31,18 @@ func (f *fixture) count(ctx context.Context) (counters, error) {
 		return counters{}, err
 	}
 	statement, err := f.lastStatement(ctx)
-	return counters{reconciles, writes, statement}, err
+	if err != nil {
+		return counters{}, err
+	}
+	return counters{reconciles, writes, statement}, nil
 }
 
 func (f *fixture) reconciles(ctx context.Context) (float64, error) {
 	text, err := f.controller.Metrics(ctx)
-	return sum(text, "controller_runtime_reconcile_total{", `controller="subscription"`), err
+	if err != nil {
+		return 0, err
+	}
+	return sum(text, "controller_runtime_reconcile_total{", `controller="subscription"`), nil
 }
 
 // metricStates reads the Subscription counts from the controller's metrics. It

@@ -120,8 +120,11 @@ func (f *fixture) checkStates(ctx context.Context, want states) error {
 		return err
 	}
 	got, err := f.states(ctx)
-	if err == nil && got != want {
-		err = fmt.Errorf("the Subscriptions are %+v, want %+v", got, want)
+	if err != nil {
+		return err
 	}
-	return err
+	if got != want {
+		return fmt.Errorf("the Subscriptions are %+v, want %+v", got, want)
+	}
+	return nil
 }

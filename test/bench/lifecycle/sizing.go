@@ -181,10 +181,13 @@ func (f *fixture) chargeFirstHour(ctx context.Context, hour time.Time, n int) (r
 		return runner.Stats{}, err
 	}
 	rows, err := f.queryCount(ctx, fmt.Sprintf("SELECT count(*) FROM subscription_charges WHERE window_start = '%s'", hour.Format(time.RFC3339)))
-	if err == nil && rows != 3*n {
-		err = fmt.Errorf("%d rows were charged, want %d", rows, 3*n)
+	if err != nil {
+		return stats, err
 	}
-	return stats, err
+	if rows != 3*n {
+		return stats, fmt.Errorf("%d rows were charged, want %d", rows, 3*n)
+	}
+	return stats, nil
 }
 
 // withMeters gives an Offering an hourly fee and two meters.

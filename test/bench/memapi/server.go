@@ -175,13 +175,15 @@ func (s *Server) create(w http.ResponseWriter, req *http.Request, r Resource) {
 		return
 	}
 	o, err := decode(text)
-	if err == nil {
-		o["apiVersion"] = r.apiVersion()
-		o["kind"] = r.Kind
-		o.meta()["namespace"] = req.PathValue("namespace")
-		delete(o, "status")
-		o, err = s.store.create(r.Plural, o)
+	if err != nil {
+		writeError(w, err)
+		return
 	}
+	o["apiVersion"] = r.apiVersion()
+	o["kind"] = r.Kind
+	o.meta()["namespace"] = req.PathValue("namespace")
+	delete(o, "status")
+	o, err = s.store.create(r.Plural, o)
 	writeResult(w, http.StatusCreated, o, err)
 }
 

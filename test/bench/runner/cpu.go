@@ -73,9 +73,13 @@ func totalCPU(postmaster int) (CPUUsage, error) {
 	for {
 		before, _ := readProcess(postmaster)
 		usage, err := scanProcesses(postmaster)
+		if err != nil {
+			return CPUUsage{}, err
+		}
 		// The time of a backend that was reaped during the scan may be missing.
-		if after, _ := readProcess(postmaster); err != nil || after.reaped == before.reaped {
-			return usage, err
+		after, _ := readProcess(postmaster)
+		if after.reaped == before.reaped {
+			return usage, nil
 		}
 	}
 }

@@ -31,10 +31,13 @@ type Runner struct {
 // temporary directory.
 func New(ctx context.Context, env *bench.Env, name string) (*Runner, error) {
 	r, err := newRunner(ctx, env, name, "provider-finops", "./cmd/provider")
-	if err == nil && env.ProfileDir != "" {
+	if err != nil {
+		return nil, err
+	}
+	if env.ProfileDir != "" {
 		r.profile = filepath.Join(env.ProfileDir, name)
 	}
-	return r, err
+	return r, nil
 }
 
 // NewPlugin is like [New] for the kubectl plugin.

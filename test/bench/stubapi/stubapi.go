@@ -35,9 +35,12 @@ func (a *Server) Handler() http.Handler {
 		return func(w http.ResponseWriter, _ *http.Request) { reply(w, object) }
 	}
 	version := metav1.GroupVersionForDiscovery{GroupVersion: v1alpha1.GroupVersion.String(), Version: v1alpha1.GroupVersion.Version}
-	group := metav1.APIGroup{Name: v1alpha1.GroupVersion.Group, Versions: []metav1.GroupVersionForDiscovery{version}, PreferredVersion: version}
-	group.APIVersion = "v1"
-	group.Kind = "APIGroup"
+	group := metav1.APIGroup{
+		TypeMeta:         metav1.TypeMeta{Kind: "APIGroup", APIVersion: "v1"},
+		Name:             v1alpha1.GroupVersion.Group,
+		Versions:         []metav1.GroupVersionForDiscovery{version},
+		PreferredVersion: version,
+	}
 	resources := metav1.APIResourceList{TypeMeta: metav1.TypeMeta{Kind: "APIResourceList", APIVersion: "v1"}, GroupVersion: v1alpha1.GroupVersion.String()}
 	for _, kind := range []string{"Subscription", "Offering", "PriceBook", "CostJob"} {
 		singular := strings.ToLower(kind)

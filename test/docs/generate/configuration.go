@@ -21,7 +21,8 @@ func (s sections) addFlags() {
 	var common, catalog [][]string
 	provider.Flags().VisitAll(func(f *flag.Flag) {
 		usage, onlyCatalog := strings.CutPrefix(f.Usage, "catalog: ")
-		if row := flagRow(code("--"+f.Name), f.DefValue, usage); onlyCatalog {
+		row := flagRow(code("--"+f.Name), f.DefValue, usage)
+		if onlyCatalog {
 			catalog = append(catalog, row)
 		} else {
 			common = append(common, row)

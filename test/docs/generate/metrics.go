@@ -23,12 +23,18 @@ func (s sections) addMetrics(dir string) error {
 	var rows [][]string
 	tree := os.DirFS(dir)
 	err := fs.WalkDir(tree, ".", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+		if err != nil {
 			return err
 		}
+		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+			return nil
+		}
 		source, err := fs.ReadFile(tree, path)
-		if err != nil || !bytes.Contains(source, []byte("client_golang/prometheus")) {
+		if err != nil {
 			return err
+		}
+		if !bytes.Contains(source, []byte("client_golang/prometheus")) {
+			return nil
 		}
 		found, err := metricRows(source)
 		if err != nil {

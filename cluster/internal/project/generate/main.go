@@ -44,8 +44,11 @@ func generate(root, archive string) error {
 			return err
 		}
 	}
-	if err := w.Close(); err != nil || upToDate(archive, files) {
+	if err := w.Close(); err != nil {
 		return err
+	}
+	if upToDate(archive, files) {
+		return nil
 	}
 	return os.WriteFile(archive, zipped.Bytes(), 0o644)
 }

@@ -80,14 +80,17 @@ func (r *run) fetchIdle(ctx context.Context, h time.Time) (idle.Costs, error) {
 	defer cancel()
 
 	query := r.query(h)
-	// The idle item is the same for any aggregation.
-	query.Aggregate = "namespace"
+	query.Aggregate = "namespace" // The idle item is the same for any aggregation.
 	query.IncludeIdle = true
 	var costs idle.Costs
 	for a, err := range r.Source.Allocations(ctx, query) {
-		if err == nil && a.Idle != nil {
-			costs, err = idle.NewCosts(a.Idle)
+		if err != nil {
+			return nil, err
 		}
+		if a.Idle == nil {
+			continue
+		}
+		costs, err = idle.NewCosts(a.Idle)
 		if err != nil {
 			return nil, err
 		}

@@ -77,7 +77,8 @@ func (r *run) do(ctx context.Context) error {
 		if err := r.collect(ctx, fetcher, 1); err != nil {
 			return err
 		}
-		if n++; n%progressEvery == 0 {
+		n++
+		if n%progressEvery == 0 {
 			r.Log.Info("Catching up", "hours", n, "of", len(plan.CatchUp), "rows", r.stats.rows, "failed", len(r.stats.failed))
 		}
 	}
@@ -161,41 +162,52 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	h := f.batch.Hour
 
 	var stored postgres.StoreResult
-	err := f.err
-	if err == nil {
-		stored, err = r.storeHour(ctx, tx, f)
-		if err != nil && !postgres.IsDataError(err) {
-			return err
+	failure := f.err
+	if failure == nil {
+		stored, failure = r.storeHour(ctx, tx, f)
+		if failure != nil && !postgres.IsDataError(failure) {
+			return failure
 		}
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx) // Do not record a cancellation as a failed hour.
 	}
+	failed := failure != nil
 
 	before := r.ledger.At(h)
 	result := collection.FetchResult{
-		Failed: err != nil, StartedAt: r.now, NoUsage: f.batch.NoUsage, NoRequests: stored.NoRequests,
+		Failed: failed, StartedAt: r.now, NoUsage: f.batch.NoUsage, NoRequests: stored.NoRequests,
 		MayBeEmpty: stats.rows == 0 && limits.PredatesCollection(h, r.ledger),
 	}
-	if err == nil {
+	if !failed {
 		result.Items = f.rows().Count
 	}
 	late := collection.LateRows(before, result, stored.Late)
 	record := postgres.HourRecord{
-		Hour: h, Late: late, Err: err,
+		Hour: h, Late: late, Err: failure,
 		State: limits.NextState(before, result, r.pinned, r.now),
 		Doubt: collection.DoubtAfter(before, result, r.pinned, r.now),
-	}
-	if err == nil && f.batch.Fresh {
-		record.Rows = &stored.Added
 	}
 	if record.State == collection.Final && stored.Rows > 0 {
 		record.Corrections = f.corrections
 	}
+	if failed {
+		if err := postgres.RecordHour(ctx, tx, r.scope, record, r.now); err != nil {
+			return err
+		}
+		r.Log.Error(failure, "Cannot collect hour; the next run retries it", "hour", h.Format(time.RFC3339))
+		stats.hours++
+		stats.failed = append(stats.failed, failedHour{h, failure})
+		return nil
+	}
+
+	if f.batch.Fresh {
+		record.Rows = &stored.Added
+	}
 	// Rules say how to interpret the rows, such as what CPU is averaged over. They must
-	// not change once a row is final, because it may have been billed. The cost stays too: OpenCost
-	// applies its present prices to any hour.
-	if err == nil && stored.Rows > 0 && !before.HasFinal {
+	// not change once a row is final, because it may have been billed. Neither may the
+	// hour's costs, because OpenCost applies its current prices to past hours.
+	if stored.Rows > 0 && !before.HasFinal {
 		record.Rules = &f.batch.Rules
 		if err := r.storeCosts(ctx, tx, f); err != nil {
 			return err
@@ -206,11 +218,6 @@ func (r *run) recordHour(ctx context.Context, tx pgx.Tx, f *fetchedHour, stats *
 	}
 
 	stats.hours++
-	if err != nil {
-		r.Log.Error(err, "Cannot collect hour; the next run retries it", "hour", h.Format(time.RFC3339))
-		stats.failed = append(stats.failed, failedHour{h, err})
-		return nil
-	}
 	stats.rows += stored.Rows
 	stats.added += stored.Added
 	stats.removed += stored.Removed
@@ -277,8 +284,11 @@ func (r *run) finalize(ctx context.Context) error {
 func (r *run) refresh(ctx context.Context) error {
 	if r.stats.added+r.stats.removed+r.stats.finalized == 0 {
 		stale, err := postgres.SummaryIsStale(ctx, r.pool, r.scope, r.Settings.Limits.Oldest(r.pinned), r.pinned)
-		if err != nil || !stale {
+		if err != nil {
 			return err
+		}
+		if !stale {
+			return nil
 		}
 	}
 	return postgres.RefreshSummary(ctx, r.pool)

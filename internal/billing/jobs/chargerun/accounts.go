@@ -43,11 +43,17 @@ func (p publisher) publishAccounts(ctx context.Context) error {
 		summaries, err = report.AccountSummaries(ctx, snapshot, month)
 		return err
 	})
-	for attempt := 1; err == nil && len(summaries) > 0; attempt++ {
-		if err = p.applyAccounts(ctx, month, summaries); !apierrors.IsConflict(err) || attempt == maxApplyAttempts {
+	if err != nil {
+		return fmt.Errorf("cannot publish the totals of the BillingAccounts: %w", err)
+	}
+	if len(summaries) == 0 {
+		return nil
+	}
+	for range maxApplyAttempts {
+		err = p.applyAccounts(ctx, month, summaries)
+		if !apierrors.IsConflict(err) {
 			break
 		}
-		err = nil
 	}
 	if err != nil {
 		return fmt.Errorf("cannot publish the totals of the BillingAccounts: %w", err)
@@ -91,9 +97,10 @@ func (p publisher) applyAccount(ctx context.Context, a *v1alpha1.BillingAccount,
 
 		Status v1alpha1.BillingAccountStatus `json:"status"`
 	}{object, status})
-	if err == nil {
-		err = p.client.Status().Patch(ctx, object, client.RawPatch(types.ApplyPatchType, body), client.FieldOwner(FieldManager), client.ForceOwnership)
+	if err != nil {
+		return err
 	}
+	err = p.client.Status().Patch(ctx, object, client.RawPatch(types.ApplyPatchType, body), client.FieldOwner(FieldManager), client.ForceOwnership)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}

@@ -135,7 +135,10 @@ func (r apiReader) get(ctx context.Context, key types.NamespacedName, into clien
 	if apierrors.IsNotFound(err) {
 		return false, nil
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 func (r apiReader) readPriceBooks(ctx context.Context, snap *snapshot) error {

@@ -113,8 +113,11 @@ func (w *batchWriter) write(ctx context.Context, b batch) error {
 		} else {
 			written, err = postgres.AddCharges(ctx, tx, w.db.clusterID, w.db.now, w.charges(ctx, b))
 		}
-		if err != nil || !b.closed {
+		if err != nil {
 			return err
+		}
+		if !b.closed {
+			return nil
 		}
 		if err := postgres.AddUsageClaims(ctx, tx, w.db.allocationScope(), w.db.now, w.totals.tally.hours); err != nil {
 			return err
@@ -214,7 +217,8 @@ func (w *batchWriter) computeRows(
 	windows := b.windows(s)
 	windows.Each(func(window time.Time) bool {
 		measured, custom, readErr := usage(window)
-		if err = readErr; err != nil {
+		if readErr != nil {
+			err = readErr
 			return false
 		}
 		measured = append(measured, custom.Charged...)
@@ -223,10 +227,10 @@ func (w *batchWriter) computeRows(
 		w.rows = append(w.rows, rows...)
 		return err == nil
 	})
-	if err == nil {
-		err = s.calculator.CheckPlausible(w.rows, windows.Count(), w.maxAmount)
-	}
 	if err != nil {
+		return nil, err
+	}
+	if err := s.calculator.CheckPlausible(w.rows, windows.Count(), w.maxAmount); err != nil {
 		return nil, err
 	}
 	w.totals.unbilled.accept()

@@ -54,9 +54,14 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 	db := store.Store{Pool: p.db.pool, ClusterID: p.db.clusterID, Aggregation: p.db.aggregation}
 	var checks, last map[string]report.BudgetCheck
 	err := db.Read(ctx, store.Scope{Namespaces: slices.Sorted(maps.Keys(namespaces))}, func(snapshot *store.Snapshot) (err error) {
-		if checks, err = report.CheckBudgets(ctx, snapshot, month, budgets); err == nil && len(unfinished) > 0 {
-			last, err = report.CheckBudgets(ctx, snapshot, previous, unfinished)
+		checks, err = report.CheckBudgets(ctx, snapshot, month, budgets)
+		if err != nil {
+			return err
 		}
+		if len(unfinished) == 0 {
+			return nil
+		}
+		last, err = report.CheckBudgets(ctx, snapshot, previous, unfinished)
 		return err
 	})
 	if err != nil {

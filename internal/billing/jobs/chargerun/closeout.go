@@ -30,10 +30,11 @@ func (w writer) closeOut(ctx context.Context, p plan, counts *rowCounts) []*subs
 		}
 		if s.calculator != nil && !s.superseded() {
 			closing, err := s.calculator.CloseOut(p.pinned, p.feeCurrency)
-			if err == nil {
-				err = s.calculator.CheckPlausible(closing, len(closing), w.maxAmount)
-			}
 			if err != nil {
+				s.parkOrFail(err)
+				continue
+			}
+			if err := s.calculator.CheckPlausible(closing, len(closing), w.maxAmount); err != nil {
 				s.parkOrFail(err)
 				continue
 			}

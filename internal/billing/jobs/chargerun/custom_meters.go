@@ -37,7 +37,7 @@ func (l loader) planCustomMeters(ctx context.Context, p *plan, snap snapshot) er
 	}
 	declared, measured := p.metersInUse(recorded)
 	for _, m := range measured {
-		p.measuredFrom = earlier(p.measuredFrom, m.First)
+		p.measuredFrom = hour.Earlier(p.measuredFrom, m.First)
 	}
 	if err := l.priceDeclared(ctx, declared, runHour, snap); err != nil {
 		return err
@@ -79,7 +79,7 @@ func (p plan) metersInUse(recorded []postgres.RecordedMeter) (declared, measured
 			m.First = first
 			declared = append(declared, m)
 		default: // The hours before its creation have no usage.
-			m.First = later(m.First, first)
+			m.First = hour.Later(m.First, first)
 			measured = append(measured, m)
 		}
 	}
@@ -152,6 +152,3 @@ func (l loader) delayCause(b postgres.MeterBacklog, declared bool, runHour time.
 	}
 	return ""
 }
-
-func earlier(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}, time.Time.Compare) }
-func later(a, b time.Time) time.Time   { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }

@@ -74,7 +74,8 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 	counts := map[string]int{}
 	for _, n := range notices {
 		reason := n.event.Reason
-		if counts[reason]++; counts[reason] == 1 {
+		counts[reason]++
+		if counts[reason] == 1 {
 			examples = append(examples, n)
 		}
 		r.log.Info(n.event.Message, "subscription", n.about.Namespace+"/"+n.about.Name, "reason", reason)

@@ -96,8 +96,12 @@ func (p publisher) apply(ctx context.Context, s *subscriptionState, status colle
 		if !apierrors.IsConflict(err) || attempt == maxApplyAttempts {
 			return err
 		}
-		if exists, err := p.refresh(ctx, s); err != nil || !exists {
+		exists, err := p.refresh(ctx, s)
+		if err != nil {
 			return err
+		}
+		if !exists {
+			return nil
 		}
 	}
 }

@@ -133,7 +133,10 @@ func (r releaser) removeFinalizer(ctx context.Context, s *subscriptionState) (bo
 	case apierrors.IsNotFound(err):
 		return false, nil
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // unchanged reports whether the live object has the billing inputs and deletion

@@ -146,8 +146,11 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 	}
 
 	err = errors.Join(err, sumsErr, lastMonthErr, budgetsErr, res.report(ctx, log))
-	if err == nil && r.deps.OnAllCharged != nil && !slices.ContainsFunc(p.subs, (*subscriptionState).incomplete) {
+	if err != nil {
+		return res, err
+	}
+	if r.deps.OnAllCharged != nil && !slices.ContainsFunc(p.subs, (*subscriptionState).incomplete) {
 		r.deps.OnAllCharged()
 	}
-	return res, err
+	return res, nil
 }

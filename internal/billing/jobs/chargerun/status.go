@@ -134,7 +134,10 @@ func (cs collectorStatus) applyPatch(s *subscriptionState) (client.Patch, error)
 
 		Status status `json:"status"`
 	}{s.metadata(), status{cs.Costs, cs.LastMonth, conditions}})
-	return client.RawPatch(types.ApplyPatchType, body), err
+	if err != nil {
+		return nil, err
+	}
+	return client.RawPatch(types.ApplyPatchType, body), nil
 }
 
 // metadata identifies the object at the resourceVersion that the run last saw.

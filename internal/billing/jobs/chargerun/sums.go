@@ -95,15 +95,24 @@ func (s *subscriptionState) addSummary(row postgres.Summary) {
 	total := &s.sums.totals[i]
 	amounts := [...]*money.Micros{&total.Hour, &total.Day, &total.Month}
 	for g, sum := range []*big.Int{row.Hour, row.Day, row.Month} {
-		amount, err := money.FromInt(sum)
-		if err == nil {
-			amount, err = money.Sum(amount, *amounts[g])
-		}
-		if err != nil {
+		if err := addTo(amounts[g], sum); err != nil {
 			s.sums.err = fmt.Errorf("cannot compute the %s total for %s: %w", charge.Granularities()[g], row.Source, err)
 			return
 		}
-		*amounts[g] = amount
 	}
 	s.sums.currency = s.sums.currency.with(row.FirstCurrency, row.LastCurrency, row.SomeWithoutCurrency)
+}
+
+// addTo adds a sum of micros to total. On overflow it leaves total unchanged.
+func addTo(total *money.Micros, sum *big.Int) error {
+	amount, err := money.FromInt(sum)
+	if err != nil {
+		return err
+	}
+	amount, err = money.Sum(amount, *total)
+	if err != nil {
+		return err
+	}
+	*total = amount
+	return nil
 }

@@ -58,13 +58,13 @@ func (w *batchWriter) countUsage(total postgres.Usage) {
 // both as billed and as unbilled when idle cost is divided. Only finalized hours count: the
 // others, which may wait for a custom meter, would be recounted as unbilled.
 func (w *batchWriter) recountUsage(ctx context.Context, tx pgx.Tx, b batch) error {
-	end := earlier(w.plan.uncounted.First, b.hours.End)
+	end := hour.Earlier(w.plan.uncounted.First, b.hours.End)
 	late := bill.Period{From: end}
 	for _, s := range w.metered {
 		windows := b.windows(s)
 		if through, final := s.calculator.FinalThrough(w.plan.pinned, windows); final && s.chargeable() && windows.First.Before(end) {
-			late.From = earlier(late.From, windows.First)
-			late.To = later(late.To, earlier(end, through.Add(hour.Length)))
+			late.From = hour.Earlier(late.From, windows.First)
+			late.To = hour.Later(late.To, hour.Earlier(end, through.Add(hour.Length)))
 		}
 	}
 	if !late.From.Before(late.To) {

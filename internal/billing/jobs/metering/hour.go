@@ -98,9 +98,10 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 	if before.Doubt != "" {
 		entry.DoubtedAt = &before.UpdatedAt
 	}
-	after := &measuredHour{}
-	after.MeasuredHour = postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true}
-	after.SumPerUnit = m.meter.SumPerUnit()
+	after := &measuredHour{Measurement: postgres.Measurement{
+		MeasuredHour: postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true},
+		SumPerUnit:   m.meter.SumPerUnit(),
+	}}
 	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, healthy, m.Pinned, m.Started)
 	if m.held(h) {
 		after.State = collection.Open

@@ -74,8 +74,11 @@ type run struct {
 
 func (r *run) do(ctx context.Context) error {
 	meters, err := r.meters(ctx)
-	if err != nil || len(meters) == 0 {
+	if err != nil {
 		return err
+	}
+	if len(meters) == 0 {
+		return nil
 	}
 	if err := r.resolvePriceBook(ctx); err != nil {
 		return err

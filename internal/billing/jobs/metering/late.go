@@ -88,10 +88,13 @@ func (m *meterRun) shortfall(ctx context.Context, h time.Time) (missing map[seri
 		}
 		return nil
 	})
+	if err != nil {
+		return nil, false, err
+	}
 	for _, total := range stored {
 		if total.Sign() > 0 {
-			return nil, len(missing) > 0, err
+			return nil, len(missing) > 0, nil
 		}
 	}
-	return missing, false, err
+	return missing, false, nil
 }

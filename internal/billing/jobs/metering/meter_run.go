@@ -43,7 +43,7 @@ type meterRun struct {
 func (m *meterRun) plan(ctx context.Context) error {
 	oldest := m.Settings.Limits.Oldest(m.Pinned)
 	end := m.last.Add(hour.Length)
-	missed, err := m.ledger.GiveUp(ctx, m.Pool, m.first, slices.MinFunc([]time.Time{oldest, end}, time.Time.Compare), m.Started)
+	missed, err := m.ledger.GiveUp(ctx, m.Pool, m.first, hour.Earlier(oldest, end), m.Started)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (m *meterRun) plan(ctx context.Context) error {
 			m.failedBefore++
 		}
 	}
-	for h := slices.MaxFunc([]time.Time{oldest, m.first}, time.Time.Compare); h.Before(end); h = h.Add(hour.Length) {
+	for h := hour.Later(oldest, m.first); h.Before(end); h = h.Add(hour.Length) {
 		if !m.at(h).Settled() {
 			m.due = append(m.due, h)
 		}

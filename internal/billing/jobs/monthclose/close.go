@@ -80,11 +80,16 @@ func (r *run) closeNext(ctx context.Context, p *progress) error {
 	}
 	// A close covers all earlier months. A new installation leaves them open for a backfill or a
 	// restore until there is something to bill.
-	if q.DryRun = p.lastClosed.IsZero(); q.DryRun {
-		if preview, err := statements.Close(ctx, r.billing, q); err != nil || len(preview.Statements) == 0 {
+	if p.lastClosed.IsZero() {
+		dryRun := q
+		dryRun.DryRun = true
+		preview, err := statements.Close(ctx, r.billing, dryRun)
+		if err != nil {
 			return err
 		}
-		q.DryRun = false
+		if len(preview.Statements) == 0 {
+			return nil
+		}
 	}
 	// A restore of the cluster creates the CostJob again, possibly without its status.
 	if p.replaced && !r.CostJob.CreationTimestamp.Time.Before(q.Month.End().Add(q.Grace)) {

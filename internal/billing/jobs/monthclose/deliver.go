@@ -53,14 +53,14 @@ func (r *run) deliver(ctx context.Context) error {
 		own := slices.DeleteFunc(slices.Clone(open), func(d delivery.Delivery) bool { return d.Channel != l.channel || (d.Number == "") != l.export })
 		lanes.Go(func() error { return r.newLane(l.prepare, l.export).work(ctx, own) })
 	}
-	err = lanes.Wait()
+	sendErr := lanes.Wait()
 
-	open, listErr := r.queue.List(ctx, deliveries.Filter{Open: true})
-	if listErr == nil {
-		r.warnOfFailures(ctx, open)
-		listErr = r.reportDeliveries(ctx, open)
+	open, err = r.queue.List(ctx, deliveries.Filter{Open: true})
+	if err != nil {
+		return errors.Join(announced, before, sendErr, err)
 	}
-	return errors.Join(announced, before, err, listErr)
+	r.warnOfFailures(ctx, open)
+	return errors.Join(announced, before, sendErr, r.reportDeliveries(ctx, open))
 }
 
 func (r *run) timeout() time.Duration {

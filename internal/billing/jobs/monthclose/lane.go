@@ -95,8 +95,12 @@ func (l *lane) attempt(ctx context.Context, d delivery.Delivery) error {
 	if err := l.givenUp(); err != nil && d.Destination != "" {
 		return l.record(ctx, d, delivery.NotAttempted, err)
 	}
-	if open, err := l.queue.BeginAttempt(ctx, d, l.Clock.Now()); err != nil || !open {
+	open, err := l.queue.BeginAttempt(ctx, d, l.Clock.Now())
+	if err != nil {
 		return err
+	}
+	if !open {
+		return nil
 	}
 	transfer, err := l.render(ctx, d)
 	if err != nil {

@@ -110,8 +110,10 @@ func (r *run) renderPDF(ctx context.Context, number string) (statement.Statement
 		return statement.Statement{}, nil, fmt.Errorf("%d statements have the number %q", len(found), number)
 	}
 	var file bytes.Buffer
-	err = pdf.Write(&file, found[0])
-	return found[0], file.Bytes(), err
+	if err := pdf.Write(&file, found[0]); err != nil {
+		return statement.Statement{}, nil, err
+	}
+	return found[0], file.Bytes(), nil
 }
 
 func monthName(s statement.Statement) string {
@@ -122,14 +124,14 @@ func mailText(s statement.Statement) string {
 	to := cmp.Or(s.BillTo, &statement.BillTo{})
 	var text strings.Builder
 	fmt.Fprintf(&text, "Your statement for %s is attached.\n\n", monthName(s))
-	for _, line := range [][2]string{
+	for _, line := range []struct{ label, value string }{
 		{"Statement", string(s.Number)},
 		{"Billed to", cmp.Or(to.Name, s.Addressee())},
 		{"Your reference", to.Reference},
 		{"Total", s.Total + " " + s.Currency},
 	} {
-		if line[1] != "" {
-			fmt.Fprintf(&text, "%s: %s\n", line[0], line[1])
+		if line.value != "" {
+			fmt.Fprintf(&text, "%s: %s\n", line.label, line.value)
 		}
 	}
 	fmt.Fprintf(&text, "\n%s\n", s.Issuer)

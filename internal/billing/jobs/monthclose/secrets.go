@@ -72,7 +72,8 @@ func (r *run) secrets(channel delivery.Channel) (map[string]string, error) {
 		if !strings.Contains(sources, ","+SecretNames([]SecretKey{k})+",") {
 			return nil, fmt.Errorf("this pod was created before the CostJob named Secret %q; the next run uses it", k.Secret)
 		}
-		if values[k.Variable] = r.Settings.Getenv(k.Variable); values[k.Variable] == "" && k.Variable != s3SessionToken {
+		values[k.Variable] = r.Settings.Getenv(k.Variable)
+		if values[k.Variable] == "" && k.Variable != s3SessionToken {
 			return nil, fmt.Errorf("create Secret %q in namespace %q with the key %s", k.Secret, r.CostJob.Namespace, k.Key)
 		}
 	}

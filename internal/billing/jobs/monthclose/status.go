@@ -104,7 +104,8 @@ func summarize(findings []bill.Blocker) (counts map[string]int32, lines []string
 	counts = map[string]int32{}
 	var first []bill.Blocker
 	for _, b := range findings {
-		switch counts[b.Reason]++; {
+		counts[b.Reason]++
+		switch {
 		case counts[b.Reason] == 1:
 			first = append(first, b)
 		case counts[b.Reason] <= maxListed:
@@ -183,8 +184,11 @@ func (r *run) updateStatus(ctx context.Context, change func(*v1alpha1.CostJob, *
 	defer cancel()
 	err := kube.RetryOnConflict(func() error {
 		var j v1alpha1.CostJob
-		if err := r.Kube.Get(ctx, r.Settings.CostJob, &j); err != nil || j.UID != r.CostJob.UID {
+		if err := r.Kube.Get(ctx, r.Settings.CostJob, &j); err != nil {
 			return err
+		}
+		if j.UID != r.CostJob.UID {
+			return nil
 		}
 		before := j.DeepCopy()
 		j.Generation = r.CostJob.Generation // The conditions are those of the spec that this run has read.

@@ -47,12 +47,14 @@ type informer struct {
 func (i *informer) SetTransform(first toolscache.TransformFunc) error {
 	return errors.Wrap(i.SharedIndexInformer.SetTransform(func(o any) (_ any, err error) {
 		if first != nil {
-			o, err = first(o)
+			if o, err = first(o); err != nil {
+				return nil, err
+			}
 		}
-		if s, ok := o.(*v1alpha1.Subscription); ok && err == nil {
+		if s, ok := o.(*v1alpha1.Subscription); ok {
 			Subscription(s)
 		}
-		return o, err
+		return o, nil
 	}), "cannot set the transform")
 }
 

@@ -111,10 +111,13 @@ func AppendNote(message string, o runtime.Object) string {
 func Transform(first toolscache.TransformFunc) toolscache.TransformFunc {
 	return func(in any) (any, error) {
 		out, err := first(in)
-		if o, ok := out.(runtime.Object); ok && err == nil {
+		if err != nil {
+			return nil, err
+		}
+		if o, ok := out.(runtime.Object); ok {
 			Complete(o)
 		}
-		return out, err
+		return out, nil
 	}
 }
 

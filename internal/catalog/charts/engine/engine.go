@@ -59,16 +59,19 @@ type variant struct {
 
 func (s *scan) run() error {
 	var base variant
-	err := s.collect(base)
-	if err != nil && len(s.apis) > 0 { // The chart may insist on an API, such as that of a dependency.
-		if err = s.try(s.apis); err == nil {
-			base.apis = s.required(nil, s.apis)
-			s.report = images.Report{}
-			err = s.collect(base)
+	if err := s.collect(base); err != nil {
+		if len(s.apis) == 0 {
+			return err
 		}
-	}
-	if err != nil {
-		return err
+		// The chart may require an API, such as that of a dependency.
+		if err := s.try(s.apis); err != nil {
+			return err
+		}
+		base.apis = s.required(nil, s.apis)
+		s.report = images.Report{} // Discard what the trial renderings found.
+		if err := s.collect(base); err != nil {
+			return err
+		}
 	}
 	if s.upgrades {
 		// Charts that look up their generated passwords fail here, but not in a cluster.

@@ -125,10 +125,11 @@ func (c *connector) server() (*prometheus.Client, error) {
 		return nil, errors.New("set PROMETHEUS_URL on the controller, or prometheus.url in the chart")
 	}
 	server, err := prometheus.New(c.settings.Prometheus)
-	if err == nil {
-		c.prometheus.Store(server)
+	if err != nil {
+		return nil, err
 	}
-	return server, err
+	c.prometheus.Store(server)
+	return server, nil
 }
 
 // countOlder counts the meters that were created before m.

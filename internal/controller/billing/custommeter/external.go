@@ -78,10 +78,16 @@ func (e *external) Observe(ctx context.Context, m *v1alpha1.CustomMeter) (manage
 	e.recordEvents(before, m)
 
 	stored, err := e.mirror.HasObject(ctx, e.version)
-	if err == nil && !stored && e.inUse != "" {
-		err = e.store(ctx) // The meter is still collected, and Update is not called during deletion.
+	if err != nil {
+		return managed.ExternalObservation{}, err
 	}
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: stored}, err
+	if !stored && e.inUse != "" {
+		// The meter is still collected, and Update is not called during deletion.
+		if err := e.store(ctx); err != nil {
+			return managed.ExternalObservation{}, err
+		}
+	}
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: stored}, nil
 }
 
 // Create does nothing; see Observe.

@@ -177,8 +177,12 @@ func (e *external) apply(ctx context.Context, p *v1alpha1.FinOpsProvider) (wait 
 			return 0, err
 		}
 	}
-	if wait, err := e.opencost.Restart(ctx, e.client, e.live, e.clock.Now()); err != nil || wait > 0 {
+	wait, err = e.opencost.Restart(ctx, e.client, e.live, e.clock.Now())
+	if err != nil {
 		return wait, err
+	}
+	if wait > 0 {
+		return wait, nil
 	}
 	before := u.DeepCopy()
 	meta.RemoveAnnotations(u, opencost.AnnotationRestartPending)

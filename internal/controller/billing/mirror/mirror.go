@@ -222,8 +222,11 @@ func (m *Mirror) RecordedOffering(ctx context.Context, key postgres.OfferingKey)
 		found, err = postgres.RecordedOfferings(ctx, pool, m.clusterID, key)
 		return func() {}, err
 	})
-	if err != nil || len(found) == 0 {
+	if err != nil {
 		return postgres.RecordedOffering{}, false, err
+	}
+	if len(found) == 0 {
+		return postgres.RecordedOffering{}, false, nil
 	}
 	return found[0], true, nil
 }

@@ -12,7 +12,10 @@ import (
 // HasObject reports whether this version of a cluster-scoped object is known to be recorded.
 func (m *Mirror) HasObject(ctx context.Context, o postgres.ClusterObject) (bool, error) {
 	_, recorded, err := m.lookUp(ctx, func() (Recorded, bool) { return Recorded{}, m.objects[o.UID] == string(o.Spec) })
-	return recorded || m == nil, err
+	if err != nil {
+		return false, err
+	}
+	return recorded || m == nil, nil
 }
 
 // StoreObject records a version of a cluster-scoped object if its spec is new.

@@ -121,7 +121,10 @@ func storedRecord(s postgres.Subscription, v postgres.Version) record {
 // Matches reports whether storing s would change nothing in the database.
 func (r Recorded) Matches(s postgres.Subscription) (bool, error) {
 	hash, err := s.Hash()
-	return err == nil && hash == r.Hash && digestLabels(s.Labels) == r.LabelsDigest && (r.HasNamespaceUID || s.NamespaceUID == ""), err
+	if err != nil {
+		return false, err
+	}
+	return hash == r.Hash && digestLabels(s.Labels) == r.LabelsDigest && (r.HasNamespaceUID || s.NamespaceUID == ""), nil
 }
 
 var labelsSeed = maphash.MakeSeed()

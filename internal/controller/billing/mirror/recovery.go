@@ -29,12 +29,12 @@ func (m *Mirror) Probe(ctx context.Context) {
 		return
 	}
 	m.failedAt = time.Time{} // Probes bypass the backoff.
-	_, err := m.ensureLoaded(ctx)
-	var callbacks []func()
-	if err == nil {
-		m.needsRequeue = false
-		callbacks = m.onRecovery
+	if _, err := m.ensureLoaded(ctx); err != nil {
+		m.mu.Unlock()
+		return
 	}
+	m.needsRequeue = false
+	callbacks := m.onRecovery
 	m.mu.Unlock()
 	for _, f := range callbacks {
 		f()

@@ -47,6 +47,7 @@ var errAccountUnknown = errors.New("cannot tell a restored Subscription from a n
 
 // Adopt returns the Restore of a Subscription. It creates one if the object matches a
 // record under another uid. New and already recorded Subscriptions cost no query.
+// With an error, it returns the Restore that is already known, if any.
 func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restore, error) {
 	if m == nil {
 		return Restore{}, nil
@@ -56,16 +57,22 @@ func (m *Mirror) Adopt(ctx context.Context, c postgres.RestoreCandidate) (Restor
 	known := m.restores[c.UID]
 	query := m.mayMatch(c)
 	m.mu.Unlock()
-	if err != nil || !query {
+	if err != nil {
 		return known, err
+	}
+	if !query {
+		return known, nil
 	}
 	err = m.candidates.submit(ctx, c, m.adopt)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, decided := m.lookups[c.UID]; err == nil && !decided {
-		err = errAccountUnknown
+	if err != nil {
+		return m.restores[c.UID], err
 	}
-	return m.restores[c.UID], err
+	if _, decided := m.lookups[c.UID]; !decided {
+		return m.restores[c.UID], errAccountUnknown
+	}
+	return m.restores[c.UID], nil
 }
 
 // NeedsNamespace reports whether Adopt would compare c with an open record or an earlier

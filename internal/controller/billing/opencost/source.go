@@ -67,8 +67,12 @@ func (i Installation) collectorSetting(ctx context.Context, live client.Reader, 
 			return "", ErrUnresolved
 		default:
 			ref := v.ValueFrom.ConfigMapKeyRef
-			if value, found, err := i.configMapValue(ctx, live, ref.Name, ref.Key, ref.Optional); found || err != nil {
-				return value, err
+			value, found, err := i.configMapValue(ctx, live, ref.Name, ref.Key, ref.Optional)
+			if err != nil {
+				return "", err
+			}
+			if found {
+				return value, nil
 			}
 		}
 	}

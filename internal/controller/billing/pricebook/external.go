@@ -108,10 +108,7 @@ const retryInterval = 50 * time.Millisecond
 
 // Update switches the active PriceBook and then pushes its prices to OpenCost.
 func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.ExternalUpdate, error) {
-	err := e.switchActive(ctx, b)
-	if err == nil && e.next.won(b) && !e.next.pricing.upToDate() {
-		err = e.confirmStillActive(ctx, b)
-	}
+	err := e.activate(ctx, b)
 	if isStale(err) {
 		// The election used outdated objects. Requeue without reporting an error.
 		e.requeue.After(b, retryInterval)
@@ -123,7 +120,7 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 
 	wait, err := e.applyPricingUpdate(ctx, b, e.next.pricing)
 	if kerrors.IsConflict(err) || kerrors.IsAlreadyExists(err) {
-		// The ConfigMap was written concurrently.
+		// The ConfigMap was written concurrently, so retry without reporting an error.
 		wait = retryInterval
 		err = nil
 	}
@@ -138,6 +135,18 @@ func (e *external) Update(ctx context.Context, b *v1alpha1.PriceBook) (managed.E
 	}
 
 	return managed.ExternalUpdate{}, err
+}
+
+// activate switches the active PriceBook and, if b is about to push its prices, confirms
+// that b is still the active one.
+func (e *external) activate(ctx context.Context, b *v1alpha1.PriceBook) error {
+	if err := e.switchActive(ctx, b); err != nil {
+		return err
+	}
+	if !e.next.won(b) || e.next.pricing.upToDate() {
+		return nil
+	}
+	return e.confirmStillActive(ctx, b)
 }
 
 // Delete does nothing; see Observe.

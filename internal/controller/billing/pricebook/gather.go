@@ -40,8 +40,11 @@ func (o electionResult) won(b *v1alpha1.PriceBook) bool {
 // elect runs the election over all PriceBooks.
 func (e *external) elect(ctx context.Context) (electionResult, error) {
 	o, err := e.electFrom(ctx, e.cache)
-	if err != nil || o.upToDate() {
-		return o, err
+	if err != nil {
+		return electionResult{}, err
+	}
+	if o.upToDate() {
+		return o, nil
 	}
 
 	// Unless one is annotated as active, the PriceBook that is already active wins, and

@@ -17,8 +17,11 @@ func parentOf(ctx context.Context, from client.Reader) family.ParentOf {
 	return func(child family.Member) (*family.Member, error) {
 		p := &v1alpha1.Subscription{}
 		ok, err := get(ctx, from, "parent", child.Parent, p)
-		if err != nil || !ok {
+		if err != nil {
 			return nil, err
+		}
+		if !ok {
+			return nil, nil //nolint:nilnil // Nil means that the parent does not exist.
 		}
 		m := member(p)
 		return &m, nil

@@ -38,8 +38,12 @@ func (e *external) readRelatives(ctx context.Context, s *v1alpha1.Subscription, 
 	if hasEnded(s) {
 		return nil, nil
 	}
-	if dated, err := e.familyHasDates(ctx, s); err != nil || !dated {
+	dated, err := e.familyHasDates(ctx, s)
+	if err != nil {
 		return nil, err
+	}
+	if !dated {
+		return nil, nil
 	}
 	r := relatives{external: e, from: from, seen: map[ref.Key]bool{member(s).Key: true}, searched: map[ref.Key]bool{}}
 	if err := r.add(ctx, s); err != nil {
@@ -84,8 +88,12 @@ func (r *relatives) addByKey(ctx context.Context, k ref.Key) error {
 	}
 	r.seen[k] = true
 	s := &v1alpha1.Subscription{}
-	if ok, err := get(ctx, r.from, "relative", k, s); err != nil || !ok {
+	ok, err := get(ctx, r.from, "relative", k, s)
+	if err != nil {
 		return err
+	}
+	if !ok {
+		return nil
 	}
 	return r.add(ctx, s)
 }
@@ -104,12 +112,18 @@ func (r *relatives) addProviders(ctx context.Context, root string, offering ref.
 	}
 	r.searched[offering] = true
 	candidates, err := r.candidates(ctx, root, offering)
+	if err != nil {
+		return err
+	}
 	for _, m := range candidates {
-		if err == nil && m.Offering == offering && r.inFamily(ctx, m, root) {
-			err = r.addByKey(ctx, m.Key)
+		if m.Offering != offering || !r.inFamily(ctx, m, root) {
+			continue
+		}
+		if err := r.addByKey(ctx, m.Key); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // candidates returns a superset of the family's Subscriptions to an Offering. Only the API
@@ -124,7 +138,10 @@ func (r *relatives) candidates(ctx context.Context, root string, offering ref.Ke
 	}
 	// A Subscription has no root while it is new or its parent waits.
 	unrooted, err := listMembers(ctx, r.cached, client.MatchingFields{index.UnrootedSubscriptionsByOffering: offering.String()})
-	return append(rooted, unrooted...), err
+	if err != nil {
+		return nil, err
+	}
+	return append(rooted, unrooted...), nil
 }
 
 func (r *relatives) listCandidates(ctx context.Context, root string, offering ref.Key) ([]family.Member, error) {

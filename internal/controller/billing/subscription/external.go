@@ -147,13 +147,16 @@ func (e *external) persist(ctx context.Context, before, s *v1alpha1.Subscription
 // is left for that write to return, because an error here would prevent it.
 func (e *external) compare(ctx context.Context, s *v1alpha1.Subscription, d gate.Decision) (managed.ExternalObservation, error) {
 	o, err := e.compareVersion(ctx, s, d)
-	if err == nil && o.ResourceUpToDate {
-		err = e.retry
+	if err != nil {
+		return o, err
 	}
-	if err == nil && meta.WasDeleted(s) && !o.ResourceExists {
-		err = e.clearSyncError(ctx, s)
+	if o.ResourceUpToDate && e.retry != nil {
+		return o, e.retry
 	}
-	return o, err
+	if meta.WasDeleted(s) && !o.ResourceExists {
+		return o, e.clearSyncError(ctx, s)
+	}
+	return o, nil
 }
 
 // clearSyncError resets Synced=False on a deleted Subscription. crossplane-runtime

@@ -107,8 +107,11 @@ func (e *external) addAncestors(ctx context.Context, known map[ref.Key]family.Me
 		}
 		s := &v1alpha1.Subscription{}
 		ok, err := get(ctx, e.cached, "ancestor", m.Parent, s)
-		if err != nil || !ok {
+		if err != nil {
 			return err
+		}
+		if !ok {
+			return nil
 		}
 		m = member(s)
 		m.Active = false // Its state is unconfirmed, so it must not count as a provider.

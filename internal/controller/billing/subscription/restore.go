@@ -50,10 +50,15 @@ func (c *connector) awaitRestoredStatus(next reconcile.Reconciler) reconcile.Rec
 // had evidence of a restore. The reconcile reports errors.
 func (c *connector) lacksEvidence(ctx context.Context, s *v1alpha1.Subscription) bool {
 	candidate, err := c.restoreCandidate(ctx, s)
-	if err == nil && candidate.NamespaceUID != "" {
-		_, err = c.mirror.Adopt(ctx, candidate)
+	if err != nil {
+		return false
 	}
-	return err == nil && c.mirror.Doubt(candidate.UID).OtherAccount
+	if candidate.NamespaceUID != "" {
+		if _, err := c.mirror.Adopt(ctx, candidate); err != nil {
+			return false
+		}
+	}
+	return c.mirror.Doubt(candidate.UID).OtherAccount
 }
 
 // objectAge uses the wall clock, because --clock-offset does not shift creationTimestamp.

@@ -53,10 +53,13 @@ func setRecreates(ctx context.Context, live client.Reader, name string, s *v1alp
 // active. Its current version is in the mirror by then.
 func releaseToSet(ctx context.Context, live client.Reader, m *mirror.Mirror, s *v1alpha1.Subscription) (bool, error) {
 	kept, err := keptBySet(ctx, live, m, s)
-	if err == nil && !kept {
-		err = errors.New("the SubscriptionSet no longer recreates the Subscription; the next reconcile deactivates it")
+	if err != nil {
+		return false, err
 	}
-	return kept, err
+	if !kept {
+		return false, errors.New("the SubscriptionSet no longer recreates the Subscription; the next reconcile deactivates it")
+	}
+	return true, nil
 }
 
 // recordedLabels keeps the set's label in the record of a member whose object has lost it.
@@ -120,8 +123,11 @@ func (e *external) awaitMember(ctx context.Context, k ref.Key) error {
 	for _, m := range e.mirror.OpenMembers(ctx, k) {
 		// A member that has ended is still open until its deactivation is mirrored.
 		current := &v1alpha1.Subscription{}
-		if _, err := get(ctx, e.live, "subscription", k, current); err != nil || hasEnded(current) {
+		if _, err := get(ctx, e.live, "subscription", k, current); err != nil {
 			return err
+		}
+		if hasEnded(current) {
+			return nil
 		}
 		s := &v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: k.Namespace, Name: k.Name}}
 		s.Spec.OfferingRef = v1alpha1.ObjectReference{Namespace: m.Offering.Namespace, Name: m.Offering.Name}

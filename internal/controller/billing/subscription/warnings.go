@@ -78,7 +78,8 @@ func (c *specChecker) enqueueOverlapping(q queue, s *v1alpha1.Subscription) {
 			// s may have been reconciled before the other was indexed.
 			q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(s)})
 			q.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(other)})
-			if n++; n == maxOverlapRequeues {
+			n++
+			if n == maxOverlapRequeues {
 				break
 			}
 		}

@@ -182,7 +182,9 @@ func (p *planner) subscribe(ns *metav1.PartialObjectMetadata) {
 	skip := func(reason, message string) {
 		p.skipped = append(p.skipped, v1alpha1.NamespaceNote{Namespace: ns.Name, Reason: reason, Message: message})
 	}
-	switch other, o := p.otherSet(ns), p.overlap(ns.Name, p.aboutToBill); {
+	other := p.otherSet(ns)
+	o := p.overlap(ns.Name, p.aboutToBill)
+	switch {
 	case other != "":
 		skip(v1alpha1.ReasonSelectedByOtherSet, "the namespace belongs to SubscriptionSet "+other)
 	case o.whole:

@@ -64,8 +64,10 @@ type external struct {
 // Observe plans from the cache. A deleted set exists until uncached reads show nothing to prune.
 func (e *external) Observe(ctx context.Context, set *v1alpha1.SubscriptionSet) (managed.ExternalObservation, error) {
 	if meta.WasDeleted(set) {
-		err := e.decide(ctx, set, false)
-		return managed.ExternalObservation{ResourceExists: len(e.plan.writes) > 0}, err
+		if err := e.decide(ctx, set, false); err != nil {
+			return managed.ExternalObservation{}, err
+		}
+		return managed.ExternalObservation{ResourceExists: len(e.plan.writes) > 0}, nil
 	}
 	if err := e.decide(ctx, set, true); err != nil {
 		return managed.ExternalObservation{}, err
@@ -119,9 +121,10 @@ func (e *external) Update(ctx context.Context, set *v1alpha1.SubscriptionSet) (m
 	failed := e.perform(ctx)
 	report(set, e.plan)
 	row, err := objects.Stored(set, set.Spec, e.clockOffset)
-	if err == nil {
-		err = errors.Wrap(e.mirror.StoreObject(ctx, postgres.SubscriptionSets, row), "cannot mirror the SubscriptionSet")
+	if err != nil {
+		return managed.ExternalUpdate{}, cmp.Or(failed, err)
 	}
+	err = errors.Wrap(e.mirror.StoreObject(ctx, postgres.SubscriptionSets, row), "cannot mirror the SubscriptionSet")
 	return managed.ExternalUpdate{}, cmp.Or(failed, err)
 }
 

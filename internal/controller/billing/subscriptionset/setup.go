@@ -7,8 +7,10 @@ import (
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/logging"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/resource"
+	xpv2 "github.com/crossplane/crossplane/apis/v2/core/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -86,15 +88,25 @@ func matters(e event.UpdateEvent) bool {
 	return state(before) != state(after)
 }
 
-// state summarizes the status fields that a plan depends on.
-func state(o client.Object) (summary [3]any) {
+// A statusSummary holds the status fields that a plan depends on.
+type statusSummary struct {
+	activated, deactivated bool                   // Of a Subscription.
+	readyReason            xpv2.ConditionReason   // Of a Subscription.
+	ready                  metav1.ConditionStatus // Of an Offering.
+}
+
+func state(o client.Object) statusSummary {
 	switch o := o.(type) {
 	case *v1alpha1.Subscription:
-		summary = [3]any{o.Status.ActivatedAt == nil, o.Status.DeactivatedAt == nil, o.GetCondition(v1alpha1.TypeReady).Reason}
+		return statusSummary{
+			activated:   o.Status.ActivatedAt != nil,
+			deactivated: o.Status.DeactivatedAt != nil,
+			readyReason: o.GetCondition(v1alpha1.TypeReady).Reason,
+		}
 	case *v1alpha1.Offering:
-		summary[0] = o.Status.Ready
+		return statusSummary{ready: o.Status.Ready}
 	}
-	return summary
+	return statusSummary{}
 }
 
 func (c *connector) allSets() handler.EventHandler {

@@ -122,8 +122,11 @@ func (r *Reconciler) confirm(ctx context.Context, chosen *snapshot.Item) error {
 // versions were unprotected in the meantime and must be confirmed again.
 func (r *Reconciler) rollBack(ctx context.Context, cv, previous *v1alpha1.ComponentVersion) error {
 	return kube.RetryOnConflict(func() error {
-		if err := r.live.Get(ctx, client.ObjectKeyFromObject(previous), cv); err != nil || cv.UID != previous.UID {
+		if err := r.live.Get(ctx, client.ObjectKeyFromObject(previous), cv); err != nil {
 			return err
+		}
+		if cv.UID != previous.UID {
+			return nil
 		}
 		if err := r.updateStatus(ctx, cv, func() { withdraw(cv) }); err != nil {
 			return err

@@ -127,9 +127,11 @@ func (r *Reconciler) affected(ctx context.Context, obj client.Object) ([]v1alpha
 		obj = target
 	}
 	var all v1alpha1.ProfileList
-	err := r.client.List(ctx, &all, client.UnsafeDisableDeepCopy)
+	if err := r.client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, err
+	}
 	target, isTarget := obj.(*v1alpha1.Target)
-	return slices.DeleteFunc(all.Items, func(p v1alpha1.Profile) bool { return isTarget && !rollout.Matches(&p.Spec.TargetSelector, target) }), err
+	return slices.DeleteFunc(all.Items, func(p v1alpha1.Profile) bool { return isTarget && !rollout.Matches(&p.Spec.TargetSelector, target) }), nil
 }
 
 func (r *Reconciler) profilesOf(ctx context.Context, releases ...catalog.Ref) ([]v1alpha1.Profile, error) {

@@ -43,8 +43,11 @@ func (r *Reconciler) reconcileComponent(ctx context.Context, req reconcile.Reque
 		}
 	}
 	err = changes.SetFinalizers(ctx, r.client, c, map[string]bool{v1alpha1.FinalizerComponentRef: len(tags) > 0})
-	if err != nil || (c.DeletionTimestamp != nil && len(c.Finalizers) == 0) {
+	if err != nil {
 		return 0, err
+	}
+	if c.DeletionTimestamp != nil && len(c.Finalizers) == 0 {
+		return 0, nil
 	}
 	before := c.Status.DeepCopy()
 	setComponentStatus(c, tags)

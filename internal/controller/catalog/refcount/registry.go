@@ -30,17 +30,20 @@ func (r *Reconciler) reconcileRegistry(ctx context.Context, req reconcile.Reques
 	ref := objects.Ref(registry)
 	deleting := registry.DeletionTimestamp != nil
 	used, err := registryInUse(ctx, r.client, ref, client.MatchingFields{objects.IndexRegistry: ref.String()})
+	if err != nil {
+		return 0, err
+	}
 	var requeue time.Duration
-	if err == nil && deleting && !used && controllerutil.ContainsFinalizer(registry, v1alpha1.FinalizerRegistryRef) {
+	if deleting && !used && controllerutil.ContainsFinalizer(registry, v1alpha1.FinalizerRegistryRef) {
 		requeue = recountInterval
-		err = r.inAllNamespaces(func(namespace client.InNamespace) error {
+		err := r.inAllNamespaces(func(namespace client.InNamespace) error {
 			found, err := registryInUse(ctx, r.live, ref, namespace)
 			used = used || found
 			return err
 		})
-	}
-	if err != nil {
-		return 0, err
+		if err != nil {
+			return 0, err
+		}
 	}
 	if deleting && used {
 		r.recorder.Event(registry, xpevent.Warning(v1alpha1.ReasonDeletionBlocked, errors.New("referenced by a Target or RegistryBinding")))

@@ -80,8 +80,11 @@ func (r *Reconciler) reconcileVersion(ctx context.Context, req reconcile.Request
 	err = changes.SetFinalizers(ctx, r.client, cv, map[string]bool{
 		v1alpha1.FinalizerComponentVersion: action != refcount.RemoveFinalizer, v1alpha1.FinalizerComponentVersionRef: len(consumers) > 0,
 	})
-	if err != nil || len(cv.Finalizers) == 0 {
+	if err != nil {
 		return 0, err
+	}
+	if len(cv.Finalizers) == 0 {
+		return 0, nil
 	}
 	return requeue, r.report(ctx, cv, consumers.Summarize(cv.Namespace, r.opts.AllConsumerNames))
 }

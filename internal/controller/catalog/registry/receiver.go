@@ -58,7 +58,8 @@ func (r *receiver) receive(request *http.Request) reply {
 		if configured := registry.Spec.WebhookPath; configured == "" || strings.Trim(configured, "/") != strings.Trim(request.PathValue("path"), "/") {
 			continue
 		}
-		if own := r.deliver(request, registry, body); result.code != http.StatusAccepted {
+		own := r.deliver(request, registry, body)
+		if result.code != http.StatusAccepted {
 			result = own
 		}
 	}
@@ -73,11 +74,7 @@ func (r *receiver) deliver(request *http.Request, registry *v1alpha1.Registry, b
 	if token != "" && !hasToken(request, token) {
 		return reply{http.StatusUnauthorized, "send the webhookToken of the Registry's Secret as a bearer token"}
 	}
-	var events []notification.Event
-	data, err := body()
-	if err == nil {
-		events, err = notification.Parse(notification.Flavor(registry.Spec.Flavor), request.Header.Get("Ce-Type"), bytes.NewReader(data))
-	}
+	events, err := parseEvents(request, registry, body)
 	switch {
 	case errors.Is(err, notification.ErrTooLarge):
 		return reply{http.StatusRequestEntityTooLarge, err.Error()}
@@ -103,4 +100,12 @@ func hasToken(request *http.Request, token string) bool {
 		sent = value
 	}
 	return subtle.ConstantTimeCompare([]byte(sent), []byte(token)) == 1
+}
+
+func parseEvents(request *http.Request, registry *v1alpha1.Registry, body func() ([]byte, error)) ([]notification.Event, error) {
+	data, err := body()
+	if err != nil {
+		return nil, err
+	}
+	return notification.Parse(notification.Flavor(registry.Spec.Flavor), request.Header.Get("Ce-Type"), bytes.NewReader(data))
 }

@@ -92,8 +92,11 @@ func (p *pass) readDuplicate(ctx context.Context, id entry.ID) *entry.Entry {
 func (w *writer) setAvailable(ctx context.Context, id entry.ID, condition metav1.Condition) error {
 	return client.IgnoreNotFound(kube.RetryOnConflict(func() error {
 		cv := &v1alpha1.ComponentVersion{}
-		if err := w.live.Get(ctx, w.key(id.ObjectName()), cv); err != nil || !objects.Discovered(cv) || w.ownedByOther(ctx, cv.Spec.RegistryRef) {
+		if err := w.live.Get(ctx, w.key(id.ObjectName()), cv); err != nil {
 			return err
+		}
+		if !objects.Discovered(cv) || w.ownedByOther(ctx, cv.Spec.RegistryRef) {
+			return nil
 		}
 		cv.Report(condition)
 		if err := w.track(ctx, cv, w.client.Status().Update(ctx, cv)); err != nil {

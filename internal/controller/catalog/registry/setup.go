@@ -25,8 +25,11 @@ const name = "solar-registry"
 // Setup adds the controller and, if it has an address, the webhook receiver.
 func Setup(mgr ctrl.Manager, o options.Options) error {
 	hooks, err := setupController(mgr, o)
-	if err != nil || o.DiscoveryWebhookAddress == "" {
+	if err != nil {
 		return err
+	}
+	if o.DiscoveryWebhookAddress == "" {
+		return nil
 	}
 	return mgr.Add(&manager.Server{
 		Name: "discovery webhook",

@@ -181,9 +181,11 @@ func (p *pass) writeStatus(ctx context.Context) error {
 		{"op": "test", "path": "/metadata/uid", "value": p.registry.UID},
 		{"op": "add", "path": "/status", "value": p.registry.Status},
 	})
-	if err == nil {
-		err = p.client.Status().Patch(ctx, p.registry, client.RawPatch(types.JSONPatchType, patch))
+	if err != nil {
+		p.state.statusWritten = false
+		return err
 	}
+	err = p.client.Status().Patch(ctx, p.registry, client.RawPatch(types.JSONPatchType, patch))
 	p.state.statusWritten = err == nil
 	return client.IgnoreNotFound(err)
 }

@@ -64,11 +64,11 @@ func (w *writer) write(ctx context.Context) {
 		group.SetLimit(parallelWrites)
 		for _, e := range level {
 			group.Go(func() error {
-				err := components[e.Component]()
-				if err == nil {
-					err = w.writeVersion(ctx, e)
+				if err := components[e.Component](); err != nil {
+					w.report(e.ID, err)
+					return nil
 				}
-				w.report(e.ID, err)
+				w.report(e.ID, w.writeVersion(ctx, e))
 				return nil
 			})
 		}
@@ -215,10 +215,11 @@ func (w *writer) report(id entry.ID, err error) {
 
 // track records a successful write for awaitCache, and returns err.
 func (w *writer) track(ctx context.Context, object client.Object, err error) error {
-	if err == nil {
-		w.writes.Record(ctx, object)
+	if err != nil {
+		return err
 	}
-	return err
+	w.writes.Record(ctx, object)
+	return nil
 }
 
 // awaitCache waits until the cache has the writes, because the next scan and dependency

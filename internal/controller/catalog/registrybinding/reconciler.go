@@ -47,7 +47,8 @@ func Setup(mgr ctrl.Manager, o options.Options) error {
 
 func (r *Reconciler) affected(ctx context.Context, obj client.Object) []reconcile.Request {
 	filters := []client.ListOption{client.InNamespace(metav1.NamespaceAll)}
-	switch ref := objects.Ref(obj).String(); obj.(type) {
+	ref := objects.Ref(obj).String()
+	switch obj.(type) {
 	case *v1alpha1.Target:
 		filters = []client.ListOption{client.MatchingFields{objects.IndexTarget: ref}, client.MatchingFields{objects.IndexTarget: objects.AnyTarget}}
 	case *v1alpha1.Registry:
@@ -91,11 +92,19 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (
 	b.Status.MatchedTargets = 0
 	if b.Spec.TargetRef != nil {
 		ref := objects.Resolve(*b.Spec.TargetRef, b.Namespace)
-		if granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, catalog.Target, ref.Namespace); !granted {
-			return unreadyf(v1alpha1.ReasonNotGranted, "namespace %s needs a ReferenceGrant from RegistryBinding in namespace %s to Target", ref.Namespace, b.Namespace), err
+		granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, catalog.Target, ref.Namespace)
+		if err != nil {
+			return metav1.Condition{}, err
 		}
-		if target, err := rollout.Find[v1alpha1.Target](ctx, r.client, ref); target == nil {
-			return unreadyf(v1alpha1.ReasonTargetNotFound, "spec.targetRef: Target %s does not exist", ref), err
+		if !granted {
+			return unreadyf(v1alpha1.ReasonNotGranted, "namespace %s needs a ReferenceGrant from RegistryBinding in namespace %s to Target", ref.Namespace, b.Namespace), nil
+		}
+		target, err := rollout.Find[v1alpha1.Target](ctx, r.client, ref)
+		if err != nil {
+			return metav1.Condition{}, err
+		}
+		if target == nil {
+			return unreadyf(v1alpha1.ReasonTargetNotFound, "spec.targetRef: Target %s does not exist", ref), nil
 		}
 		b.Status.MatchedTargets = 1
 	} else {
@@ -104,13 +113,20 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (
 			return unreadyf(v1alpha1.ReasonInvalidSelector, "spec.targetSelector: %v", err), nil
 		}
 		targets, err := rollout.SelectTargets(ctx, r.client, "RegistryBinding", b.Namespace, selector)
+		if err != nil {
+			return metav1.Condition{}, err
+		}
 		if len(targets) == 0 {
-			return unreadyf(v1alpha1.ReasonNoMatch, "spec.targetSelector matches no Target; a Target in another namespace needs a ReferenceGrant from RegistryBinding"), err
+			return unreadyf(v1alpha1.ReasonNoMatch, "spec.targetSelector matches no Target; a Target in another namespace needs a ReferenceGrant from RegistryBinding"), nil
 		}
 		b.Status.MatchedTargets = int32(len(targets)) //nolint:gosec // Counts of API objects are small.
 	}
-	if registry, err := rollout.Find[v1alpha1.Registry](ctx, r.client, catalog.Ref{Namespace: b.Namespace, Name: b.Spec.RegistryRef.Name}); registry == nil {
-		return unreadyf(v1alpha1.ReasonRegistryNotFound, "spec.registryRef: Registry %s does not exist", b.Spec.RegistryRef.Name), err
+	registry, err := rollout.Find[v1alpha1.Registry](ctx, r.client, catalog.Ref{Namespace: b.Namespace, Name: b.Spec.RegistryRef.Name})
+	if err != nil {
+		return metav1.Condition{}, err
+	}
+	if registry == nil {
+		return unreadyf(v1alpha1.ReasonRegistryNotFound, "spec.registryRef: Registry %s does not exist", b.Spec.RegistryRef.Name), nil
 	}
 	return v1alpha1.True(v1alpha1.TypeReady, v1alpha1.ReasonBound, ""), nil
 }

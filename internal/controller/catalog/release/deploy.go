@@ -72,7 +72,8 @@ func (r *Reconciler) deploy(ctx context.Context, s *subject, target *v1alpha1.Ta
 	observed := observe(d.nodes, d.states, o)
 	s.observeImages(d.nodes, d.states, observed, o)
 	d.hideOthers(observed)
-	if _, due := gate.Evaluate(d.rootID, observed); committed {
+	if committed {
+		_, due := gate.Evaluate(d.rootID, observed)
 		for _, n := range d.nodes {
 			if slices.Contains(due, n.ID) && !d.foreign(n) {
 				o.fail(r.ensureTask(ctx, d.states[n.ID]))

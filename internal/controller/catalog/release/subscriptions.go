@@ -106,16 +106,19 @@ func (s *subscriptions) watch(ctx context.Context, scheme *runtime.Scheme, q que
 
 func (s *subscriptions) probe(ctx context.Context, scheme *runtime.Scheme) error {
 	live, err := client.New(s.mgr.GetConfig(), client.Options{Scheme: scheme, Mapper: s.mgr.GetRESTMapper(), HTTPClient: s.mgr.GetHTTPClient()})
+	if err != nil {
+		return err
+	}
 	namespaces := s.options.Namespaces
 	if len(namespaces) == 0 {
 		namespaces = []string{metav1.NamespaceAll}
 	}
 	for _, namespace := range namespaces {
-		if err == nil {
-			err = live.List(ctx, &billingv1alpha1.SubscriptionList{}, client.InNamespace(namespace), client.Limit(1))
+		if err := live.List(ctx, &billingv1alpha1.SubscriptionList{}, client.InNamespace(namespace), client.Limit(1)); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // requeueReporting requeues the Releases whose Billed condition may be outdated.

@@ -56,11 +56,17 @@ func (e *external) deleteArtifacts(ctx context.Context, task *v1alpha1.RenderTas
 	if err := e.addPublished(ctx, registry, j, &used); err != nil {
 		return err
 	}
-	if err := e.addOtherTasks(ctx, j, &used); err != nil || used.tag {
+	if err := e.addOtherTasks(ctx, j, &used); err != nil {
 		return err
 	}
-	if err := used.deleteUnused(ctx, registry, task.Spec.Repository, task.Spec.Tag, digestOf(task)); err != nil || j.chartRepository == "" || used.chart {
+	if used.tag {
+		return nil
+	}
+	if err := used.deleteUnused(ctx, registry, task.Spec.Repository, task.Spec.Tag, digestOf(task)); err != nil {
 		return err
+	}
+	if j.chartRepository == "" || used.chart {
+		return nil
 	}
 	return used.deleteUnused(ctx, registry, j.chartRepository, task.Spec.Tag, task.Status.ChartDigest)
 }

@@ -38,9 +38,11 @@ func (e *external) Observe(ctx context.Context, task *v1alpha1.RenderTask) (mana
 	upToDate := digest == task.Status.Artifact.Digest
 	if upToDate {
 		reportRendered(task)
-		err = e.listImages(ctx, task)
+		if err := e.listImages(ctx, task); err != nil {
+			return managed.ExternalObservation{}, err
+		}
 	}
-	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: upToDate}, err
+	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: upToDate}, nil
 }
 
 // listImages adds the images to a task of the first renderer, without changing its artifact.

@@ -70,9 +70,12 @@ func (r *bindingReconciler) Reconcile(ctx context.Context, request reconcile.Req
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
 	ready, err := r.readiness(ctx, &binding)
-	// A new binding gets its first status with the verdict, which saves a write.
-	if err != nil || (ready.Reason == v1alpha1.ReasonPlanPending && len(binding.Status.Conditions) == 0) {
+	if err != nil {
 		return reconcile.Result{}, err
+	}
+	// A new binding gets its first status with the verdict, which saves a write.
+	if ready.Reason == v1alpha1.ReasonPlanPending && len(binding.Status.Conditions) == 0 {
+		return reconcile.Result{}, nil
 	}
 	binding.Report(ready, v1alpha1.True(v1alpha1.TypeSynced, string(xpv2.ReasonReconcileSuccess), ""))
 	if err = r.statuses.UpdateIfChanged(ctx, &binding); kerrors.IsConflict(err) {
@@ -85,15 +88,26 @@ func (r *bindingReconciler) readiness(ctx context.Context, binding *v1alpha1.Rel
 	targetRef := objects.Resolve(binding.Spec.TargetRef, binding.Namespace)
 	releaseRef := catalog.Ref{Namespace: binding.Namespace, Name: binding.Spec.ReleaseRef.Name}
 	// The grant comes first, so that the status does not reveal which Targets exist.
-	if granted, err := rollout.Granted(ctx, r.cached, "ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace); !granted {
-		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonNotGranted, rollout.NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace)), err
+	granted, err := rollout.Granted(ctx, r.cached, "ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace)
+	if err != nil {
+		return metav1.Condition{}, err
+	}
+	if !granted {
+		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonNotGranted, rollout.NotGranted("ReleaseBinding", binding.Namespace, catalog.Target, targetRef.Namespace)), nil
 	}
 	t, err := rollout.Find[v1alpha1.Target](ctx, r.cached, targetRef)
-	if t == nil || t.DeletionTimestamp != nil {
-		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonTargetNotFound, fmt.Sprintf("Target %s does not exist or is being deleted", targetRef)), err
+	if err != nil {
+		return metav1.Condition{}, err
 	}
-	if found, err := rollout.Find[v1alpha1.Release](ctx, r.cached, releaseRef); found == nil || found.DeletionTimestamp != nil {
-		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonReleaseNotFound, fmt.Sprintf("Release %s does not exist or is being deleted", releaseRef)), err
+	if t == nil || t.DeletionTimestamp != nil {
+		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonTargetNotFound, fmt.Sprintf("Target %s does not exist or is being deleted", targetRef)), nil
+	}
+	found, err := rollout.Find[v1alpha1.Release](ctx, r.cached, releaseRef)
+	if err != nil {
+		return metav1.Condition{}, err
+	}
+	if found == nil || found.DeletionTimestamp != nil {
+		return v1alpha1.False(v1alpha1.TypeReady, v1alpha1.ReasonReleaseNotFound, fmt.Sprintf("Release %s does not exist or is being deleted", releaseRef)), nil
 	}
 	if verdict := rollout.Planned(t, releaseRef); verdict != nil {
 		return verdictCondition(*verdict), nil

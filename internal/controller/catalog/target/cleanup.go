@@ -25,8 +25,11 @@ const taskRetention = 10 * time.Minute
 // index has used for taskRetention. A restart begins that period again.
 func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, nodes map[string]*rollout.Node) error {
 	tasks, err := e.tasks(ctx, t)
-	if err != nil || !allows(t, xpv2.ManagementActionDelete) {
+	if err != nil {
 		return err
+	}
+	if !allows(t, xpv2.ManagementActionDelete) {
+		return nil
 	}
 	inUse := usedBy(t, nodes)
 	unused := map[types.UID]time.Time{}
@@ -46,12 +49,16 @@ func (e *external) deleteUnusedTasks(ctx context.Context, t *v1alpha1.Target, no
 	return nil
 }
 
+// An artifactKey identifies a manifest. The repository includes the host.
+type artifactKey struct{ repository, digest string }
+
 func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.RenderTask) bool {
 	type identity struct{ version, instance string }
+	type publication struct{ repository, version string }
 	names := map[string]bool{}
-	artifacts := map[string]bool{}
+	artifacts := map[artifactKey]bool{}
 	undecided := map[identity]bool{}
-	published := map[string]bool{}
+	published := map[publication]bool{}
 	for _, n := range t.Status.Plan.Nodes {
 		switch state := nodes[n.ID]; {
 		case state == nil:
@@ -62,8 +69,8 @@ func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.R
 		}
 	}
 	for _, n := range ptr.Deref(t.Status.Index, v1alpha1.TargetIndex{}).Nodes {
-		artifacts[n.ArtifactRepository+n.ArtifactDigest] = true
-		published[n.ArtifactRepository+" "+n.ComponentVersionRef.Name] = true
+		artifacts[artifactKey{n.ArtifactRepository, n.ArtifactDigest}] = true
+		published[publication{n.ArtifactRepository, n.ComponentVersionRef.Name}] = true
 	}
 	return func(task *v1alpha1.RenderTask) bool {
 		version := task.Spec.ComponentVersionRef.Name
@@ -74,9 +81,9 @@ func usedBy(t *v1alpha1.Target, nodes map[string]*rollout.Node) func(*v1alpha1.R
 		case slices.ContainsFunc(t.Status.FormerIndexes, func(f v1alpha1.FormerIndex) bool { return f.Reference == indexOf(task) }):
 			return true
 		case task.Status.Artifact == nil: // A restored task may own a published artifact.
-			return published[repository+" "+version]
+			return published[publication{repository, version}]
 		default:
-			return artifacts[repository+task.Status.Artifact.Digest]
+			return artifacts[artifactKey{repository, task.Status.Artifact.Digest}]
 		}
 	}
 }

@@ -139,17 +139,18 @@ func (e *external) selectNext(t *v1alpha1.Target, collected *rollout.Collection,
 // findLostArtifact returns an artifact of e.next that is missing or about to be deleted,
 // or nil. It trusts the artifacts of an intact index.
 func (e *external) findLostArtifact(ctx context.Context, published plan.Plan, nodes map[string]*rollout.Node) (lost *plan.Artifact, err error) {
-	checked := map[string]bool{}
+	checked := map[artifactKey]bool{}
 	for _, n := range published.Nodes {
-		checked[n.Artifact.Repository+n.Artifact.Digest] = e.intact
+		checked[artifactKey{n.Artifact.Repository, n.Artifact.Digest}] = e.intact
 	}
 	for _, n := range e.next.Nodes {
 		a := n.Artifact
+		key := artifactKey{a.Repository, a.Digest}
 		repository, here := strings.CutPrefix(a.Repository, e.registry.Spec.Hostname+"/")
-		if !here || checked[a.Repository+a.Digest] {
+		if !here || checked[key] {
 			continue
 		}
-		checked[a.Repository+a.Digest] = true
+		checked[key] = true
 		if state := nodes[n.ID]; state != nil && state.Digest() == a.Digest {
 			task, err := rollout.Find[v1alpha1.RenderTask](ctx, e.live, objects.Ref(state.Task))
 			if task == nil || task.DeletionTimestamp != nil {

@@ -17,7 +17,10 @@ import (
 // their artifacts, and only the Target protects it from deletion.
 func (e *external) observeDeletion(ctx context.Context, t *v1alpha1.Target) (managed.ExternalObservation, error) {
 	tasks, err := e.tasks(ctx, t)
-	return managed.ExternalObservation{ResourceExists: len(tasks) > 0 || !indexDeleted(t)}, err
+	if err != nil {
+		return managed.ExternalObservation{}, err
+	}
+	return managed.ExternalObservation{ResourceExists: len(tasks) > 0 || !indexDeleted(t)}, nil
 }
 
 func indexDeleted(t *v1alpha1.Target) bool {

@@ -66,10 +66,13 @@ func (e *external) Observe(ctx context.Context, t *v1alpha1.Target) (managed.Ext
 		return managed.ExternalObservation{}, e.registryFailed(t, outage)
 	case e.registry != nil:
 		push, err = e.decide(ctx, t, collected, result)
+		if err != nil {
+			return managed.ExternalObservation{}, err
+		}
 	}
 	// With nothing to push, a missing index must neither be created nor fail the
 	// management policy Observe.
-	return managed.ExternalObservation{ResourceExists: !push || t.Status.Index != nil, ResourceUpToDate: !push}, err
+	return managed.ExternalObservation{ResourceExists: !push || t.Status.Index != nil, ResourceUpToDate: !push}, nil
 }
 
 // Create publishes the first index.

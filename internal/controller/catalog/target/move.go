@@ -120,8 +120,11 @@ func (e *external) formerRegistry(ctx context.Context, t *v1alpha1.Target, forme
 		ref := objects.Resolve(candidate, t.Namespace)
 		granted, grantErr := rollout.Granted(ctx, e.cached, catalog.Target, t.Namespace, "Registry", ref.Namespace)
 		registry, findErr := rollout.Find[v1alpha1.Registry](ctx, e.cached, ref)
-		if err := errors.Join(grantErr, findErr); err != nil || granted && registry != nil && registry.Spec.Hostname == host {
-			return registry, err
+		if err := errors.Join(grantErr, findErr); err != nil {
+			return nil, err
+		}
+		if granted && registry != nil && registry.Spec.Hostname == host {
+			return registry, nil
 		}
 	}
 	return nil, problem.New(problem.NotFound, "no Registry of the Target has the host %s", host)

@@ -31,13 +31,13 @@ func (e *external) publish(ctx context.Context, t *v1alpha1.Target) error {
 	built, err := index.Build(index.Index{
 		Plan: json.RawMessage(record.Encode()), FluxNamespace: t.Spec.FluxNamespace, Access: objects.Access(e.registry), Nodes: indexNodes(e.next),
 	})
-	if err == nil {
-		err = e.client.PushManifest(ctx, e.repository, built.Manifest, built.Blobs, index.CurrentTag)
-	}
-	if err == nil {
-		err = e.tagVersion(ctx, t, built.Digest(), record.Sequence)
-	}
 	if err != nil {
+		return e.registryFailed(t, err)
+	}
+	if err := e.client.PushManifest(ctx, e.repository, built.Manifest, built.Blobs, index.CurrentTag); err != nil {
+		return e.registryFailed(t, err)
+	}
+	if err := e.tagVersion(ctx, t, built.Digest(), record.Sequence); err != nil {
 		return e.registryFailed(t, err)
 	}
 	e.setIndex(t, built.Digest(), record)

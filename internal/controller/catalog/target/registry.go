@@ -34,8 +34,11 @@ func (e *external) resolveRegistry(ctx context.Context, t *v1alpha1.Target) erro
 	if e.registry != nil {
 		e.repository = index.Repository(objects.RenderPrefix(e.registry), objects.Ref(t))
 	}
-	if err != nil || e.registry != nil {
+	if err != nil {
 		return err
+	}
+	if e.registry != nil {
+		return nil
 	}
 	reason := v1alpha1.ReasonNotFound
 	message := fmt.Sprintf("Registry %s in spec.renderRegistryRef does not exist", ref)
@@ -96,7 +99,8 @@ func (e *external) readIndex(ctx context.Context, t *v1alpha1.Target) (err error
 		return ignoreNotFound(err)
 	}
 	stored := t.Status.Index
-	if e.intact = stored != nil && stored.Digest == digest; !e.intact || e.memo.digest != digest {
+	e.intact = stored != nil && stored.Digest == digest
+	if !e.intact || e.memo.digest != digest {
 		record, err := e.readRecord(ctx, t, digest)
 		switch {
 		case err != nil && problem.ReasonOf(err).RequestFailed():

@@ -30,7 +30,7 @@ type View struct {
 // NewView returns the view of a period at now, by day or else by month.
 func NewView(p bill.Period, byDay bool, now time.Time) View {
 	v := View{Period: p, end: hour.Of(now).Add(hour.Length)}
-	v.To = later(p.From, earlier(p.To, v.end))
+	v.To = hour.Later(p.From, hour.Earlier(p.To, v.end))
 	v.spans = v.Split(byDay)
 	return v
 }
@@ -40,7 +40,7 @@ func NewView(p bill.Period, byDay bool, now time.Time) View {
 func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
 	month := bill.MonthOf(e.Time)
 	amount := e.Amount
-	hours := bill.Micros(earlier(month.End(), v.end).Sub(month.Start()) / hour.Length)
+	hours := bill.Micros(hour.Earlier(month.End(), v.end).Sub(month.Start()) / hour.Length)
 	until := func(t time.Time) bill.Micros { // Divides first, so that it cannot overflow.
 		passed := bill.Micros(t.Sub(month.Start()) / hour.Length)
 		return amount/hours*passed + amount%hours*passed/hours
@@ -64,7 +64,7 @@ func (v View) Spread(e bill.Entry, visit func(bill.Entry) error) error {
 // Begun returns the part of a month's amount that falls on the hours that have begun.
 func (v View) Begun(amount bill.Micros, month bill.Month) bill.Micros {
 	hours := bill.Micros(month.End().Sub(month.Start()) / hour.Length)
-	begun := bill.Micros(later(month.Start(), earlier(month.End(), v.end)).Sub(month.Start()) / hour.Length)
+	begun := bill.Micros(hour.Later(month.Start(), hour.Earlier(month.End(), v.end)).Sub(month.Start()) / hour.Length)
 	return amount/hours*begun + amount%hours*begun/hours
 }
 
@@ -167,24 +167,36 @@ func (v View) Accrue(f *Fee, visit Visitor) error {
 // the month is charged. It can return money.ErrOverflow.
 func (v View) Unsettled(f *Fee, month bill.Month) (bill.Sums, error) {
 	var sums bill.Sums
-	if !month.Start().Before(earlier(v.end, f.ChargedEnd)) {
+	if !month.Start().Before(hour.Earlier(v.end, f.ChargedEnd)) {
 		return sums, nil
 	}
 	fee := f.Terms.Apply(f.Active)
-	now := earlier(month.End(), v.end)
+	now := hour.Earlier(month.End(), v.end)
 	b, err := v.balance(f, fee, now)
-	if err == nil && b.amount != 0 && !b.due.After(month.End()) {
-		err = sums.Add(b.currency, b.amount)
+	if err != nil {
+		return bill.Sums{}, err
 	}
-	if end := earlier(month.End(), f.ChargedEnd); err == nil && now.Before(end) {
-		advance, err := fee.Amount(now, end)
-		if err != nil || advance == 0 {
-			return sums, err
+	if b.amount != 0 && !b.due.After(month.End()) {
+		if err := sums.Add(b.currency, b.amount); err != nil {
+			return bill.Sums{}, err
 		}
-		err = sums.Add(f.Currency(fee.Boundary(fee.Ticks(now)+1)), -bill.Micros(advance))
-		return sums, err
 	}
-	return sums, err
+	end := hour.Earlier(month.End(), f.ChargedEnd)
+	if !now.Before(end) {
+		return sums, nil
+	}
+	advance, err := fee.Amount(now, end)
+	if err != nil {
+		return bill.Sums{}, err
+	}
+	if advance == 0 {
+		return sums, nil
+	}
+	nextDue := fee.Boundary(fee.Ticks(now) + 1)
+	if err := sums.Add(f.Currency(nextDue), -bill.Micros(advance)); err != nil {
+		return bill.Sums{}, err
+	}
+	return sums, nil
 }
 
 // change returns closing minus opening, in one part if both belong to the same group.
@@ -200,9 +212,12 @@ func change(opening, closing balance) [2]balance {
 }
 
 func (v View) balance(f *Fee, fee tick.Fee, t time.Time) (balance, error) {
-	amount, due, err := fee.Accrued(later(f.Active.ActivatedAt, earlier(t, f.ChargedEnd)))
-	if err != nil || amount == 0 || f.Released && due.After(f.ChargedEnd) {
+	amount, due, err := fee.Accrued(hour.Later(f.Active.ActivatedAt, hour.Earlier(t, f.ChargedEnd)))
+	if err != nil {
 		return balance{}, err
+	}
+	if amount == 0 || f.Released && due.After(f.ChargedEnd) {
+		return balance{}, nil
 	}
 	b := balance{amount: bill.Micros(amount), currency: f.Currency(due), due: due}
 	if due.After(f.FinalEnd) {
@@ -233,18 +248,4 @@ func (f *Fee) owner(due time.Time, spans []bill.Period) (version *bill.Version) 
 		}
 	}
 	return version
-}
-
-func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
@@ -49,7 +50,7 @@ func accrued(t *testing.T, v View, f Fee) map[string]bill.Micros {
 		f.Versions = []Version{{Version: &bill.Version{}}}
 	}
 	for _, span := range v.spans {
-		amount, err := f.Terms.Apply(f.Active).Amount(span.From, earlier(span.To, f.ChargedEnd))
+		amount, err := f.Terms.Apply(f.Active).Amount(span.From, hour.Earlier(span.To, f.ChargedEnd))
 		if err != nil {
 			t.Fatal(err)
 		}

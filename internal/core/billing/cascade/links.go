@@ -39,7 +39,8 @@ func newLinks(c Cluster) *links {
 		if target, ok := gate.TargetSubscription(in.Self.Target); ok {
 			l.targetedBy[target] = append(l.targetedBy[target], i)
 		}
-		if own := (binding{m.Root, m.Offering}); m.Active {
+		own := binding{m.Root, m.Offering}
+		if m.Active {
 			l.providers[own] = append(l.providers[own], i)
 		}
 		for _, offering := range in.Requirements() {

@@ -44,13 +44,8 @@ func (m Minutes) Sum(first, end int) (decimal.Decimal, error) {
 	var sum decimal.Decimal
 	at := 0
 	for field := range strings.FieldsSeq(string(m)) {
-		text, count, repeated := strings.Cut(field, "*")
-		value, err := decimal.Parse(text)
-		run := 1
-		if err == nil && repeated {
-			run, err = strconv.Atoi(count)
-		}
-		if err != nil || run < 1 || run > MinutesPerHour || value.Sign() < 0 {
+		value, run, ok := parseRun(field)
+		if !ok {
 			return decimal.Decimal{}, fmt.Errorf("stored minutes have the invalid entry %.40q", field)
 		}
 		if n := min(end, at+run) - max(first, at); n > 0 {
@@ -62,6 +57,23 @@ func (m Minutes) Sum(first, end int) (decimal.Decimal, error) {
 		return decimal.Decimal{}, fmt.Errorf("stored minutes have %d values instead of %d", at, MinutesPerHour)
 	}
 	return sum, nil
+}
+
+// parseRun parses VALUE or VALUE*COUNT: a value that is not negative, and its number of minutes.
+func parseRun(field string) (value decimal.Decimal, count int, ok bool) {
+	text, countText, repeated := strings.Cut(field, "*")
+	value, err := decimal.Parse(text)
+	if err != nil || value.Sign() < 0 {
+		return decimal.Decimal{}, 0, false
+	}
+	if !repeated {
+		return value, 1, true
+	}
+	count, err = strconv.Atoi(countText)
+	if err != nil || count < 1 || count > MinutesPerHour {
+		return decimal.Decimal{}, 0, false
+	}
+	return value, count, true
 }
 
 // ActiveMinutes returns the minutes [first, end) of an hour that count for a Subscription:

@@ -16,9 +16,9 @@ type Source struct {
 // String lists the fields that are set, in YAML flow style.
 func (s Source) String() string {
 	var fields []string
-	for _, f := range [][2]string{{"resourceType", s.Kind}, {"name", s.Name}, {"namespace", s.Namespace}} {
-		if f[1] != "" {
-			fields = append(fields, fmt.Sprintf("%s: %q", f[0], f[1]))
+	for _, f := range []struct{ name, value string }{{"resourceType", s.Kind}, {"name", s.Name}, {"namespace", s.Namespace}} {
+		if f.value != "" {
+			fields = append(fields, fmt.Sprintf("%s: %q", f.name, f.value))
 		}
 	}
 	return "{" + strings.Join(fields, ", ") + "}"

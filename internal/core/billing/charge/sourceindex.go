@@ -6,8 +6,11 @@ import (
 )
 
 // A SourceIndex finds the owners, such as Subscriptions, whose spec.usageSources select a
-// workload, without testing every source. It is keyed by a source's namespace and name.
-type SourceIndex[T comparable] map[[2]string][]ownedSource[T]
+// workload, without testing every source.
+type SourceIndex[T comparable] map[sourceKey][]ownedSource[T]
+
+// A sourceKey is the namespace and name that a source selects. An empty field matches any value.
+type sourceKey struct{ namespace, name string }
 
 type ownedSource[T any] struct {
 	source Source
@@ -16,7 +19,7 @@ type ownedSource[T any] struct {
 
 // Add indexes a source.
 func (x SourceIndex[T]) Add(source Source, owner T) {
-	key := [2]string{source.Namespace, source.Name}
+	key := sourceKey{source.Namespace, source.Name}
 	x[key] = append(x[key], ownedSource[T]{source, owner})
 }
 
@@ -39,7 +42,7 @@ func (x SourceIndex[T]) Owners(w Workload) []T {
 	var owners []T
 	try := func(name string) {
 		for _, namespace := range []string{w.Namespace, ""} {
-			for _, s := range x[[2]string{namespace, name}] {
+			for _, s := range x[sourceKey{namespace, name}] {
 				if s.source.Selects(w) && !slices.Contains(owners, s.owner) {
 					owners = append(owners, s.owner)
 				}

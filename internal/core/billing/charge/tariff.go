@@ -84,7 +84,7 @@ func (acc *Accumulator) Price(t *Tally, tariff *Tariff, add func(currency string
 // Quantity returns the quantity of the charge for one meter, at the precision of
 // [DecimalQuantity]. It omits usage without a rate.
 func (acc *Accumulator) Quantity(t *Tally, tariff *Tariff) *big.Int {
-	// A fraction that is not reduced.
+	// The running total is the fraction sum/divisor, which is not reduced.
 	sum := new(big.Int)
 	divisor := big.NewInt(1)
 	for i := range t.parts {

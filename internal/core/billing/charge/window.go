@@ -47,12 +47,8 @@ func (w Windows) Each(do func(start time.Time) bool) {
 
 // Within restricts the closed hours to [start, end).
 func (w Windows) Within(start, end time.Time) Windows {
-	if w.First.Before(start) {
-		w.First = start
-	}
-	if w.End.After(end) {
-		w.End = end
-	}
+	w.First = hour.Later(w.First, start)
+	w.End = hour.Earlier(w.End, end)
 	return w
 }
 

@@ -116,7 +116,8 @@ func scan(text string) (negative bool, digits string, exponent int, err error) {
 		return false, "", 0, err
 	}
 
-	if fraction = strings.TrimRight(fraction, "0"); fraction == "" {
+	fraction = strings.TrimRight(fraction, "0")
+	if fraction == "" {
 		digits = strings.TrimRight(strings.TrimLeft(whole, "0"), "0")
 		return negative, digits, shift + len(strings.TrimLeft(whole, "0")) - len(digits), nil
 	}

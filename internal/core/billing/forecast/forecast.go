@@ -57,14 +57,14 @@ func (s Subscription) Sample() (bill.Period, bool) {
 }
 
 func (s Subscription) sampleFrom(earliest time.Time) (bill.Period, bool) {
-	sample := bill.Period{From: later(hour.Of(s.Active.ActivatedAt), earliest), To: s.FinalEnd}
+	sample := bill.Period{From: hour.Later(hour.Of(s.Active.ActivatedAt), earliest), To: s.FinalEnd}
 	return sample, !sample.From.Add(minSample).After(sample.To)
 }
 
 // Project returns the expected entries of the month after FinalEnd, one per meter and
 // currency or, with byDay, also per day. Idle shares are Estimated. It can return money.ErrOverflow.
 func (s Subscription) Project(month bill.Month, byDay bool) ([]bill.Entry, error) {
-	rest := bill.Period{From: later(later(month.Start(), s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.End()}
+	rest := bill.Period{From: hour.Later(hour.Later(month.Start(), s.FinalEnd), hour.Of(s.Active.ActivatedAt)), To: month.End()}
 	fees, err := s.projectFee(rest.Split(byDay))
 	if err != nil {
 		return nil, err
@@ -75,29 +75,36 @@ func (s Subscription) Project(month bill.Month, byDay bool) ([]bill.Entry, error
 			rest.To = end
 		}
 	}
-	usage, usageErr := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), rest.Split(byDay))
+	usage, err := s.extrapolate(s.Usage, s.FinalEnd.Add(-maxSample), rest.Split(byDay))
+	if err != nil {
+		return nil, err
+	}
 	shares, err := s.extrapolate(s.Idle, month.Start(), rest.Split(byDay))
+	if err != nil {
+		return nil, err
+	}
 	for i := range shares {
 		shares[i].Kind = bill.KindIdle
 		shares[i].Estimated = true
 	}
-	return slices.DeleteFunc(slices.Concat(fees, usage, shares), func(e bill.Entry) bool { return e.Amount == 0 }), cmp.Or(usageErr, err)
+	return slices.DeleteFunc(slices.Concat(fees, usage, shares), func(e bill.Entry) bool { return e.Amount == 0 }), nil
 }
 
 // Accrued returns the part of the fee period in progress at ChargedEnd that has passed, if
 // the month bills that period. It can return money.ErrOverflow.
 func (s Subscription) Accrued(month bill.Month) (bill.Entry, error) {
-	var (
-		amount money.Micros
-		err    error
-	)
-	if s.Fee != nil && !s.ChargedEnd.IsZero() {
-		var due time.Time
-		if amount, due, err = s.Fee.Apply(s.Active).Accrued(s.ChargedEnd); !due.After(month.Start()) || due.After(month.End()) {
-			amount = 0
-		}
+	source := Source{Meter: string(meter.Subscription), Currency: s.FeeCurrency}
+	if s.Fee == nil || s.ChargedEnd.IsZero() {
+		return s.entry(source, month.Period(), 0), nil
 	}
-	return s.entry(Source{Meter: string(meter.Subscription), Currency: s.FeeCurrency}, month.Period(), amount), err
+	amount, due, err := s.Fee.Apply(s.Active).Accrued(s.ChargedEnd)
+	if err != nil {
+		return bill.Entry{}, err
+	}
+	if !due.After(month.Start()) || due.After(month.End()) { // Another month bills the period.
+		return s.entry(source, month.Period(), 0), nil
+	}
+	return s.entry(source, month.Period(), amount), nil
 }
 
 func (s Subscription) projectFee(spans []bill.Period) ([]bill.Entry, error) {
@@ -156,10 +163,3 @@ func (s Subscription) entry(source Source, span bill.Period, amount money.Micros
 }
 
 func hours(p bill.Period) int64 { return int64(p.To.Sub(p.From) / hour.Length) }
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}

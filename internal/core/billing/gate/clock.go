@@ -24,13 +24,13 @@ type Bounds struct {
 
 // startAt returns the activation time: now, but not before the object existed.
 func (s Subscription) startAt(now time.Time) *time.Time {
-	return latest(now, s.Bounds.CreatedAt)
+	return notBefore(now, s.Bounds.CreatedAt)
 }
 
 // endAt returns the deactivation time: now, but not before the activation and
 // not inside an hour that is final or being finalized.
 func (s Subscription) endAt(now time.Time) *time.Time {
-	return latest(now, s.ActivatedAt, s.Bounds.FinalBefore, plausibleRun(now, s.ChargedTo), plausibleRun(now, s.Bounds.RunHour))
+	return notBefore(now, s.ActivatedAt, s.Bounds.FinalBefore, plausibleRun(now, s.ChargedTo), plausibleRun(now, s.Bounds.RunHour))
 }
 
 // plausibleRun returns hour, or nil if it is more than maxRunLead ahead of now.
@@ -41,8 +41,9 @@ func plausibleRun(now time.Time, hour *time.Time) *time.Time {
 	return hour
 }
 
-func latest(at time.Time, others ...*time.Time) *time.Time {
-	for _, t := range others {
+// notBefore returns at or, if a bound is later, the latest bound in whole seconds. It ignores nil bounds.
+func notBefore(at time.Time, bounds ...*time.Time) *time.Time {
+	for _, t := range bounds {
 		if t != nil && t.After(at) {
 			at = t.UTC().Truncate(time.Second)
 		}

@@ -144,7 +144,7 @@ func (in Input) endDateVerdict() Verdict {
 func (in Input) deactivate(d *Decision, now time.Time) {
 	d.DeactivatedAt = in.Self.endAt(now)
 	if end := in.dueEnd(); in.Self.Active() && !end.IsZero() {
-		d.DeactivatedAt = latest(end, in.Self.ActivatedAt, in.Self.Bounds.FinalBefore)
+		d.DeactivatedAt = notBefore(end, in.Self.ActivatedAt, in.Self.Bounds.FinalBefore)
 		d.Dated = true
 	}
 }

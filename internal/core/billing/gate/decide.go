@@ -210,7 +210,8 @@ func decideDeleted(in Input, now time.Time) Decision {
 	if now.Before(in.MinPeriodsEnd) {
 		d.Waiting += heldUntil + in.MinPeriodsEnd.UTC().Format(time.RFC3339) + " or later"
 	}
-	if d.Retry = in.TimelineErr; in.Self.DeactivatedAt == nil && d.Retry == nil {
+	d.Retry = in.TimelineErr
+	if in.Self.DeactivatedAt == nil && d.Retry == nil {
 		in.deactivate(&d, now)
 	}
 	return d

@@ -39,8 +39,12 @@ func parentReady(in Input) (Verdict, error) {
 		return Verdict{}, err
 	}
 	if !lost.Passes() {
-		if orphaned, err := orphaned(in); err != nil || orphaned {
+		orphaned, err := orphaned(in)
+		if err != nil {
 			return Verdict{}, err
+		}
+		if orphaned {
+			return Verdict{}, nil
 		}
 		return lost, nil
 	}
@@ -77,11 +81,18 @@ func parentEnded(in Input) (Verdict, error) {
 		return Verdict{}, nil
 	}
 	lost, err := parentLost(in)
-	if err != nil || lost.Passes() {
+	if err != nil {
 		return Verdict{}, err
 	}
-	if orphaned, err := orphaned(in); err != nil || orphaned {
+	if lost.Passes() {
+		return Verdict{}, nil
+	}
+	orphaned, err := orphaned(in)
+	if err != nil {
 		return Verdict{}, err
+	}
+	if orphaned {
+		return Verdict{}, nil
 	}
 	return Verdict{ParentDeactivated, fmt.Sprintf("parent subscription %s has ended", in.Self.Parent)}, nil
 }
@@ -93,11 +104,17 @@ func orphaned(in Input) (bool, error) {
 		return false, nil
 	}
 	lost, err := parentLost(in)
-	if err != nil || lost.Passes() {
+	if err != nil {
 		return false, err
 	}
+	if lost.Passes() {
+		return false, nil
+	}
 	policy, err := in.policy()
-	return policy == Orphan, err
+	if err != nil {
+		return false, err
+	}
+	return policy == Orphan, nil
 }
 
 // rootResolved prevents activation until the topmost ancestor (root) is known. A
@@ -116,11 +133,11 @@ func (in Input) root() (string, error) {
 		return in.Self.Root, nil
 	}
 	root, err := in.Root.Get()
-	if err == nil && root == nil {
-		err = errors.New("family root not found")
-	}
 	if err != nil {
 		return "", fmt.Errorf("cannot find the root of subscription %s: %w", in.Self.Key, err)
+	}
+	if root == nil {
+		return "", fmt.Errorf("cannot find the root of subscription %s: family root not found", in.Self.Key)
 	}
 	return *root, nil
 }
@@ -139,11 +156,11 @@ func requirementsCovered(in Input) (Verdict, error) {
 		return Verdict{}, nil //nolint:nilerr // Without a root there is no family to search; see rootResolved.
 	}
 	members, err := in.Family.Get()
-	if err == nil && members == nil {
-		err = errors.New("family not found")
-	}
 	if err != nil {
 		return Verdict{}, fmt.Errorf("cannot list the family of subscription %s: %w", in.Self.Key, err)
+	}
+	if members == nil {
+		return Verdict{}, fmt.Errorf("cannot list the family of subscription %s: family not found", in.Self.Key)
 	}
 
 	required := slices.DeleteFunc(slices.Clone(terms.Requires), func(k ref.Key) bool {
@@ -166,8 +183,12 @@ func targetExists(in Input) (Verdict, error) {
 	if v := TargetPermitted(in); !v.Passes() {
 		return v, nil
 	}
-	if v, err := targetGone(in); err != nil || !v.Passes() {
-		return v, err
+	v, err := targetGone(in)
+	if err != nil {
+		return Verdict{}, err
+	}
+	if !v.Passes() {
+		return v, nil
 	}
 	if target, err := in.Target.Get(); err == nil && target != nil && target.Unready && !in.Self.Active() {
 		return Verdict{TargetNotFound, fmt.Sprintf("target %s exists and is not ready", in.Self.Target)}, nil

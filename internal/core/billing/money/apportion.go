@@ -24,8 +24,7 @@ func Apportion(amount Micros, weights []*big.Int) []Micros {
 	missing := amount
 	for i, w := range weights {
 		share.QuoRem(share.Mul(whole, w), &total, &remainders[i])
-		// No share exceeds the amount.
-		parts[i] = Micros(share.Int64())
+		parts[i] = Micros(share.Int64()) // It fits, because no share exceeds the amount.
 		order[i] = i
 		missing -= parts[i]
 	}

@@ -53,8 +53,11 @@ type Lookup func(ref.Key) (*Offering, error)
 func Acyclic(o Offering, lookup Lookup) (Verdict, error) {
 	w := walk{lookup: lookup, onPath: map[ref.Key]bool{}, explored: map[ref.Key]bool{}}
 	path, err := w.cycle(o)
-	if err != nil || path == nil {
+	if err != nil {
 		return Verdict{}, err
+	}
+	if path == nil {
+		return Verdict{}, nil
 	}
 	return Verdict{CircularDependencyDetected, "circular dependency: " + ref.Path(path)}, nil
 }
@@ -87,8 +90,11 @@ func (w *walk) cycle(o Offering) ([]ref.Key, error) {
 			continue
 		}
 		found, err := w.cycle(*next)
-		if err != nil || found != nil {
-			return found, err
+		if err != nil {
+			return nil, err
+		}
+		if found != nil {
+			return found, nil
 		}
 		w.explored[r] = true
 	}
@@ -101,8 +107,12 @@ func (w *walk) cycle(o Offering) ([]ref.Key, error) {
 // unready one. A cycle comes first because it is the root cause of its members
 // being unready.
 func requirements(o Offering, lookup Lookup) (Verdict, error) {
-	if v, err := Acyclic(o, lookup); err != nil || !v.Passes() {
-		return v, err
+	v, err := Acyclic(o, lookup)
+	if err != nil {
+		return Verdict{}, err
+	}
+	if !v.Passes() {
+		return v, nil
 	}
 	var unready Verdict
 	for _, r := range o.Requires {

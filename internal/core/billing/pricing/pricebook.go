@@ -86,7 +86,10 @@ func (b PriceBook) Validate() (note string, err error) {
 		return "", nil
 	}
 	_, notes, err := b.parsedRates()
-	return strings.Join(notes, "; "), err
+	if err != nil {
+		return "", err
+	}
+	return strings.Join(notes, "; "), nil
 }
 
 // parsedRates validates a currency-mode PriceBook and returns its built-in rates.

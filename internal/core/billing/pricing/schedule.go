@@ -169,7 +169,8 @@ func ParseDecimal(text string) (decimal.Decimal, error) {
 	if !plainDecimal.MatchString(text) {
 		return decimal.Decimal{}, fmt.Errorf(`%q must be a plain decimal with at most 18 digits on each side of the point, such as "0.031"`, clip(text))
 	}
-	if text = strings.TrimLeft(text, "0"); text == "" || text[0] == '.' {
+	text = strings.TrimLeft(text, "0")
+	if text == "" || text[0] == '.' {
 		text = "0" + text
 	}
 	return decimal.Parse(text)

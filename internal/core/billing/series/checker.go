@@ -44,7 +44,8 @@ func (c *Checker) key(ls Labels) Key {
 // Admit counts a series and returns its Key. It fails past a limit, for a label that cannot
 // be stored, and for an invalid sample at or after from, in Unix milliseconds.
 func (c *Checker) Admit(s *Series, from int64) (Key, error) {
-	if c.series++; c.series > meter.MaxSeries {
+	c.series++
+	if c.series > meter.MaxSeries {
 		return Key{}, errTooManySeries
 	}
 	for _, bad := range s.Invalid {

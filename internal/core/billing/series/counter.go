@@ -73,7 +73,8 @@ func NewCounters(d *Definition, s Selector, w Window, spool Spool) *Counters {
 
 // Add adds one series of raw samples. It modifies s.
 func (c *Counters) Add(s *Series) error {
-	if c.read++; c.read > MaxRead {
+	c.read++
+	if c.read > MaxRead {
 		return errTooManySeries
 	}
 	s.Samples = between(s.Samples, c.start-leadMillis, c.end)
@@ -185,10 +186,12 @@ func (c *Counters) AddEarlier(each func(add func(*Series) error) error) error {
 	err := each(func(s *Series) error {
 		id, _ := c.identify(s.Labels)
 		one := c.byID[id]
-		if s.Samples = between(s.Samples, 0, c.start); one == nil || !one.hasGap(c.start) || len(s.Samples) == 0 {
+		s.Samples = between(s.Samples, 0, c.start)
+		if one == nil || !one.hasGap(c.start) || len(s.Samples) == 0 {
 			return nil
 		}
-		if found = append(found, one); len(found) > MaxRead {
+		found = append(found, one)
+		if len(found) > MaxRead {
 			return errTooManySeries
 		}
 		return c.addPart(one, s)

@@ -40,7 +40,8 @@ type startTimes struct {
 // AddStart adds a series whose values are start times in Unix seconds. They apply to the
 // counters that have all of its labels.
 func (c *Counters) AddStart(s *Series) error {
-	if c.count++; c.count > MaxStarts {
+	c.count++
+	if c.count > MaxStarts {
 		return fmt.Errorf("%w: it returns more than %d series; narrow it", ErrLimit, MaxStarts)
 	}
 	if c.byLabels == nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
@@ -68,7 +69,7 @@ func (p ActivePeriod) Ended() bool { return !p.DeactivatedAt.IsZero() }
 // that is later. It changes nothing if end is zero or the period has ended.
 func (p ActivePeriod) Expecting(end, notBefore time.Time) ActivePeriod {
 	if !end.IsZero() && !p.Ended() {
-		p.DeactivatedAt = slices.MaxFunc([]time.Time{end, notBefore, p.ActivatedAt}, time.Time.Compare)
+		p.DeactivatedAt = hour.Later(hour.Later(end, notBefore), p.ActivatedAt)
 	}
 	return p
 }

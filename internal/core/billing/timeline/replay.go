@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -31,7 +32,7 @@ func (r *replay) run(now time.Time) {
 		r.providers[m.Offering] = append(r.providers[m.Offering], i)
 		instants = append(instants, m.EndsAt)
 		if m.Waiting && !m.StartsAt.IsZero() {
-			instants = append(instants, later(m.StartsAt, m.CreatedAt))
+			instants = append(instants, hour.Later(m.StartsAt, m.CreatedAt))
 		}
 	}
 	slices.SortFunc(instants, time.Time.Compare)
@@ -49,7 +50,7 @@ func (r *replay) run(now time.Time) {
 	}
 	for _, i := range r.family {
 		if o := &r.out[i]; !o.End.IsZero() {
-			o.End = later(o.End, r.members[i].ActivatedAt)
+			o.End = hour.Later(o.End, r.members[i].ActivatedAt)
 		}
 	}
 }
@@ -169,11 +170,4 @@ func (r *replay) descends(i int, ancestor ref.Key) bool {
 		}
 	}
 	return key == ancestor
-}
-
-func later(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -94,8 +94,10 @@ func Tar(files Files) ([]byte, error) {
 			return nil, err
 		}
 	}
-	err = errors.Join(archive.Close(), zipped.Close())
-	return out.Bytes(), err
+	if err := errors.Join(archive.Close(), zipped.Close()); err != nil {
+		return nil, err
+	}
+	return out.Bytes(), nil
 }
 
 // ParseManifest parses an OCI manifest or index, whichever into points to.

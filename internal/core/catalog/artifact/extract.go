@@ -40,10 +40,13 @@ func Extract(data []byte) (Files, error) { return extract(data, "") }
 // ExtractFile is like Extract for one file. The others do not count towards MaxFiles.
 func ExtractFile(data []byte, name string) ([]byte, error) {
 	files, err := extract(data, name)
-	if err == nil && files[name] == nil {
-		err = fmt.Errorf("the archive has no file %q", name)
+	if err != nil {
+		return nil, err
 	}
-	return files[name], err
+	if files[name] == nil {
+		return nil, fmt.Errorf("the archive has no file %q", name)
+	}
+	return files[name], nil
 }
 
 // extract reads the file named only, or all files if that is empty.

@@ -74,7 +74,8 @@ func appendValue(out []byte, value any, indent string) []byte {
 }
 
 func appendField(out []byte, key string, value any, indent string) []byte {
-	if key = quote(key); len(key) > maxImplicitKey {
+	key = quote(key)
+	if len(key) > maxImplicitKey {
 		key = "? " + key + "\n" + indent
 	}
 	separator := ": "

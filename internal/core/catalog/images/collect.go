@@ -154,7 +154,8 @@ func (s *scanner) mention(text string, path []string) {
 		return
 	}
 	for _, word := range wordPattern.FindAllString(text, -1) {
-		if word = strings.TrimRight(word, ".:"); len(word) > maxImageLength || !strings.ContainsAny(word, "/:") || strings.Contains(word, "://") {
+		word = strings.TrimRight(word, ".:")
+		if len(word) > maxImageLength || !strings.ContainsAny(word, "/:") || strings.Contains(word, "://") {
 			continue
 		}
 		isImage := s.custom && word == text && slices.Contains([]string{"image", "imageName"}, path[len(path)-1])

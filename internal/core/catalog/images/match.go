@@ -121,7 +121,8 @@ func (s Set) Match(reference string, all []Use) (Declared, error) {
 		if len(found) == 0 { // Without a registry, the digest of a declared tag is not known.
 			found = same.filter(func(d Declared) bool { return d.Digest == "" && (image.Tag == "" || d.Tag == image.Tag) })
 		}
-		if found = found[:min(len(found), 1)]; len(found) == 1 {
+		found = found[:min(len(found), 1)]
+		if len(found) == 1 {
 			found[0].Digest = image.Digest
 		}
 	case image.Tag == "":
@@ -191,10 +192,13 @@ func (s Set) advise(word string, isImage bool) string {
 // parse reads a reference as a container runtime does.
 func parse(reference string) (ocm.Image, error) {
 	image, err := ocm.ParseImage(reference)
-	if err == nil && (strings.Contains(reference, "//") || strings.Contains(image.Tag, "+")) {
-		err = errors.New("a container runtime accepts neither a scheme nor a plus sign")
+	if err != nil {
+		return ocm.Image{}, err
 	}
-	return normalize(image), err
+	if strings.Contains(reference, "//") || strings.Contains(image.Tag, "+") {
+		return ocm.Image{}, errors.New("a container runtime accepts neither a scheme nor a plus sign")
+	}
+	return normalize(image), nil
 }
 
 func normalize(image ocm.Image) ocm.Image {

@@ -108,10 +108,10 @@ func ReadPlan(manifest []byte, blobs ocm.Fetch, into any) error {
 		return err
 	}
 	data, err := artifact.ExtractFile(layer, planFile)
-	if err == nil {
-		err = json.Unmarshal(data, into)
-	}
 	if err != nil {
+		return problem.New(problem.UnreadableDescriptor, "cannot read %s from the index: %v", planFile, err)
+	}
+	if err := json.Unmarshal(data, into); err != nil {
 		return problem.New(problem.UnreadableDescriptor, "cannot read %s from the index: %v", planFile, err)
 	}
 	return nil

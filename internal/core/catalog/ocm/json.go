@@ -59,7 +59,8 @@ type jsonChecker struct {
 }
 
 func (c *jsonChecker) value(depth int) error {
-	if c.values++; c.values > maxValues {
+	c.values++
+	if c.values > maxValues {
 		return errTooMany
 	}
 	token, err := c.decoder.Token()

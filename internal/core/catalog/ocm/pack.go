@@ -73,6 +73,8 @@ func tarLayer(document []byte) (Blob, error) {
 	if _, err := archive.Write(document); err != nil {
 		return Blob{}, err
 	}
-	err := archive.Close()
-	return Blob{descriptorType + "+yaml+tar", out.Bytes()}, err
+	if err := archive.Close(); err != nil {
+		return Blob{}, err
+	}
+	return Blob{descriptorType + "+yaml+tar", out.Bytes()}, nil
 }

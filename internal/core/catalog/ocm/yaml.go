@@ -143,7 +143,8 @@ func decodeNumber(node *yaml.Node) (json.Number, error) {
 
 func (c *yamlConverter) count(node *yaml.Node, aliased bool) error {
 	if aliased {
-		if c.aliasedNodes++; c.aliasedNodes > maxAliasedNodes {
+		c.aliasedNodes++
+		if c.aliasedNodes > maxAliasedNodes {
 			return fmt.Errorf("YAML aliases exceed the limit of %d nodes", maxAliasedNodes)
 		}
 	}

@@ -104,7 +104,8 @@ func (a *acceptance) admitTogether(entries []*entry) {
 			continue
 		}
 		id := e.failure.node
-		if groups[id] = append(groups[id], e); len(groups[id]) == 2 {
+		groups[id] = append(groups[id], e)
+		if len(groups[id]) == 2 {
 			nodes = append(nodes, id)
 		}
 	}

@@ -89,7 +89,8 @@ func (s *search) from(position int) map[*slot]bool {
 		causes[at.demands[0].from] = true
 	}
 	for _, o := range at.options {
-		if s.steps++; s.steps > Budget {
+		s.steps++
+		if s.steps > Budget {
 			return map[*slot]bool{}
 		}
 		if !s.ignoreFloors && at.belowFloor(o) {

@@ -103,9 +103,12 @@ func (r *renderer) addValues(name string, release object, template string) error
 // decodeObject parses a YAML or JSON mapping. It returns nil for an empty document.
 func decodeObject(data []byte) (object, error) {
 	value, err := ocm.DecodeValue(data)
-	fields, ok := value.(object)
-	if err == nil && value != nil && !ok {
-		err = errors.New("the document must be a mapping")
+	if err != nil {
+		return nil, err
 	}
-	return fields, err
+	fields, ok := value.(object)
+	if value != nil && !ok {
+		return nil, errors.New("the document must be a mapping")
+	}
+	return fields, nil
 }

@@ -38,12 +38,15 @@ func (r *renderer) manifests() error {
 		return artifact.ErrTooLarge
 	}
 	set, err := r.collect(sources, nil)
-	// The meaning of a tag can depend on the tags in later objects.
-	if err == nil && slices.ContainsFunc(set.report.Uses, func(u images.Use) bool { return u.Pulls != r.in.Declared.Redirect(u.Image, set.report.Uses) }) {
-		set, err = r.collect(sources, set.report.Uses)
-	}
 	if err != nil {
 		return err
+	}
+	// The meaning of a tag can depend on the tags in later objects.
+	if slices.ContainsFunc(set.report.Uses, func(u images.Use) bool { return u.Pulls != r.in.Declared.Redirect(u.Image, set.report.Uses) }) {
+		set, err = r.collect(sources, set.report.Uses)
+		if err != nil {
+			return err
+		}
 	}
 	r.files = set.files
 	r.out.Namespaces = set.namespaces
@@ -106,14 +109,18 @@ func (s *manifestSet) addFile(name string, data []byte) error {
 		output = fmt.Sprintf("%04d-%s.yaml", len(s.files), artifact.Slug(strings.TrimSuffix(name, path.Ext(name)), 80))
 	}
 	for line, document := range documents(data) {
-		if s.documents++; s.documents > maxDocuments {
+		s.documents++
+		if s.documents > maxDocuments {
 			return errTooManyDocuments
 		}
 		o, err := decodeObject(document)
-		if err == nil && len(o) > 0 {
-			err = s.add(output, o)
-		}
 		if err != nil {
+			return fmt.Errorf("file %.128q, document at line %d: %w", name, line, err)
+		}
+		if len(o) == 0 {
+			continue
+		}
+		if err := s.add(output, o); err != nil {
 			return fmt.Errorf("file %.128q, document at line %d: %w", name, line, err)
 		}
 	}
@@ -177,9 +184,8 @@ func (s *manifestSet) addImages(o object) {
 // Parsing them separately bounds the parser's memory.
 func documents(data []byte) iter.Seq2[int, []byte] {
 	return func(yield func(int, []byte) bool) {
-		start := 0
-		end := 0
-		first := 1
+		var start, end int // The offsets of the current document.
+		first := 1         // The number of its first line.
 		number := 0
 		for line := range bytes.Lines(data) {
 			number++

@@ -25,8 +25,9 @@ func (r *resolver) resolveDirect(result *Result) {
 	chosen := map[string]*snapshot.Item{}
 	for _, e := range r.root.Edges {
 		if _, done := chosen[e.Component]; !done && !invalid {
-			var v Verdict
-			if chosen[e.Component], v = r.chooseDirect(edges[e.Component], floors[e.Component]); !v.OK() && result.Direct.OK() {
+			item, v := r.chooseDirect(edges[e.Component], floors[e.Component])
+			chosen[e.Component] = item
+			if !v.OK() && result.Direct.OK() {
 				result.Direct = v
 			}
 		}

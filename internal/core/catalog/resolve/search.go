@@ -78,7 +78,8 @@ func (s *search) decide(position int) *conflict {
 		if c == nil {
 			s.steps++
 			// No other version of n can fix a conflict that does not involve it.
-			if c = s.try(n, i); c == nil || s.overBudget() || !c.involves(n) {
+			c = s.try(n, i)
+			if c == nil || s.overBudget() || !c.involves(n) {
 				return c
 			}
 			n.learned[item] = append(n.learned[item], c)

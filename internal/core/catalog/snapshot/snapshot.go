@@ -130,7 +130,8 @@ func (c *Catalog) add(item *Item) {
 	if c.listings[key] == nil {
 		c.listings[key] = &Listing{}
 	}
-	if l := c.listings[key]; item.Problem() == "" {
+	l := c.listings[key]
+	if item.Problem() == "" {
 		l.Candidates = append(l.Candidates, item)
 	} else {
 		l.Unusable = append(l.Unusable, item)
@@ -159,8 +160,8 @@ func (c *Catalog) Current(cv *ComponentVersion) *Item {
 	item.Edges = slices.Clone(original.Edges)
 	item.original = original
 	for i := range item.Edges {
-		item.Edges[i].From = &item
 		item.Edges[i].Dependency = &cv.Dependencies[i]
+		item.Edges[i].From = &item
 	}
 	return &item
 }

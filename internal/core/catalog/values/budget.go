@@ -44,7 +44,8 @@ func (b *budget) instrument(root *template.Template) error {
 
 func (b *budget) counter(count *int, limit int, unit string) func(int) (string, error) {
 	return func(operands int) (string, error) {
-		if *count++; *count > limit {
+		*count++
+		if *count > limit {
 			return "", fmt.Errorf("exceeded the limit of %d %s", limit, unit)
 		}
 		b.operands += operands

@@ -42,5 +42,8 @@ func SemverCompare(constraint, text string) (bool, error) {
 		return false, err
 	}
 	v, err := Semver(text)
-	return err == nil && ranges.check(v), err
+	if err != nil {
+		return false, err
+	}
+	return ranges.check(v), nil
 }
