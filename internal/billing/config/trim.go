@@ -12,9 +12,9 @@ func Trimmed(getenv func(string) string) func(string) string {
 		value := getenv(name)
 		switch name {
 		case "CLUSTER_ID", "FINOPS_DB_SCHEMA":
-			return value // postgres.Locate trims them unless rows are stored under them.
+			return value // postgres.Locate trims these unless rows are stored under the untrimmed value.
 		case "PGPASSWORD", "PGSSLPASSWORD":
-			return value // The role or key may have been created from the same Secret.
+			return value // The role or key may have been created with the same untrimmed value.
 		case "OPENCOST_AGGREGATE":
 			if key, err := collection.Aggregation(value); err == nil {
 				return key

@@ -84,7 +84,7 @@ func (c *checker) doubleBilling(context.Context) Check {
 	return leakCheck(summary, OK, "", "no usage is billed twice")
 }
 
-// leakCheck states how many hours the texts are based on.
+// leakCheck returns a Check with the given texts, and says how many hours they are based on.
 func leakCheck(summary unbilled.Summary, status Status, remedy string, texts ...string) Check {
 	if summary.Unchecked > 0 {
 		texts = append(texts, fmt.Sprintf("%d more hours were not checked", summary.Unchecked))

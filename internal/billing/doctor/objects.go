@@ -91,8 +91,8 @@ func (c *checker) collectors(ctx context.Context, allocations, meters, idle bool
 // collectionNeeds says which usage an installation bills.
 type collectionNeeds struct {
 	builtIn, custom bool     // An Offering has a built-in meter; a CustomMeter exists.
-	measured        []string // The Prometheus meters.
-	sharingIdle     []string // Offerings.
+	measured        []string // The CustomMeters that Prometheus measures.
+	sharingIdle     []string // The Offerings that share idle cost.
 }
 
 // readNeeds ignores the kinds that cannot be listed.
@@ -197,7 +197,8 @@ func (c *checker) stuckDeletions(ctx context.Context) Check {
 			return unreadable(err)
 		}
 	}
-	due := c.Now.Add(-finalizationDelay) // Each collector must also have run since.
+	// A deletion is stuck once the usage is final and every collector has had time to run.
+	due := c.Now.Add(-finalizationDelay)
 	for _, job := range jobs.Items {
 		if job.Spec.Type != v1alpha1.CostJobTypeMonthClose {
 			due = due.Add(-objects.Interval(&job))

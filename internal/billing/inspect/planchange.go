@@ -50,9 +50,9 @@ type planner struct {
 	*state
 	PlanRequest
 
-	targets    map[ref.Key]ref.Key // The new Offerings, by the old ones.
+	targets    map[ref.Key]ref.Key // Maps each old Offering to its replacement.
 	children   map[ref.Key][]int
-	successors map[ref.Key]int // Those of an earlier change, by what they replace.
+	successors map[ref.Key]int // Maps a Subscription to its successor from an earlier change.
 	names      map[ref.Key]bool
 	before     []timeline.Member
 	scheduled  []timeline.Outcome
@@ -240,7 +240,8 @@ func (p *planner) replace(i int, parent ref.Key, replaced map[int]bool) {
 		p.blockf(reasonAlreadyReplaced, m.Key, "%s is scheduled to replace it. Delete that Subscription first.", p.before[next].Key)
 		return
 	}
-	if m.StartsAt.Before(p.At) || !m.ActivatedAt.IsZero() { // Otherwise its parent ends before it starts.
+	if m.StartsAt.Before(p.At) || !m.ActivatedAt.IsZero() {
+		// One that starts after the change needs no end date, because its parent ends first.
 		p.subscriptions[i].Spec.EndsAt = &metav1.Time{Time: p.At}
 	}
 	replaced[i] = true

@@ -37,7 +37,8 @@ func Consecutive(a, b *v1alpha1.Subscription) bool {
 	follows := func(next, previous *v1alpha1.Subscription) bool {
 		start := next.Spec.StartsAt
 		end := previous.Spec.EndsAt
-		if start == nil || end == nil { // The end date may be the next request.
+		if start == nil || end == nil {
+			// A later request may set the end date, so rely on the annotation.
 			return start != nil && next.Status.ActivatedAt == nil && next.Namespace == previous.Namespace && next.Annotations[v1alpha1.AnnotationSucceeds] == previous.Name
 		}
 		return !start.Before(end)

@@ -24,7 +24,8 @@ import (
 // ErrTagImmutable means that the registry refuses to point an existing tag at other content.
 var ErrTagImmutable error = problem.New(problem.PushFailed, "the tag is immutable; exempt it from the registry's immutability rules")
 
-// An upload gets Config.Timeout once more for each of these.
+// bytesPerTimeout scales the deadline of an upload, which grows by Config.Timeout for each such
+// amount.
 const bytesPerTimeout = 8 << 20
 
 // Push uploads a component version below subPath, replacing an existing one. The tag

@@ -65,7 +65,9 @@ func FillSumsOnce(ctx context.Context, pool *pgxpool.Pool, size int) (completed 
 		if err != nil {
 			return err
 		}
-		if s.Dropped { // The sums of only some Subscriptions would pass for the whole month.
+		if s.Dropped {
+			// Retention has dropped charges of the month. Do all Subscriptions at once, because
+			// the sums of only some would be mistaken for the whole month.
 			s.FirstUID = uuid.Nil.String()
 			s.LastUID = uuid.Max.String()
 		}

@@ -11,10 +11,10 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
-// DroppedSeries are the hours whose custom usage retention has dropped, by meter and month.
+// DroppedSeries lists, by meter and month, the hours whose custom usage was deleted by retention.
 type DroppedSeries []DroppedHours
 
-// DroppedHours reach from the first to the last hour that had usage.
+// DroppedHours span the first to the last deleted hour that had usage of a meter.
 type DroppedHours struct {
 	Hours
 

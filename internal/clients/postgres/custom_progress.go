@@ -54,7 +54,8 @@ type MeterBacklog struct {
 	Meter meter.Name
 	Hours int64
 
-	// The earliest of them. The state is empty if no run has recorded it.
+	// First is the earliest unsettled hour, and State and LastError describe it. State is empty if
+	// no run has recorded that hour.
 	First     time.Time
 	State     collection.State
 	LastError string

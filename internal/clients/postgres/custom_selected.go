@@ -92,7 +92,8 @@ func ReadSelectedSeries(ctx context.Context, db DB, q SelectionQuery) iter.Seq2[
 	return Stream[SelectedSeries](ctx, db, NewQuery("read the usage of custom meters", sqlFile("selected_series"), q.args(q.Meters())))
 }
 
-// A PricedHour is the PriceBook version and the kind that the ledger fixes for a meter and hour.
+// A PricedHour says which PriceBook version prices one hour of a custom meter, and whether the
+// meter was declared or measured in that hour.
 type PricedHour struct {
 	Meter    meter.Name
 	Hour     time.Time

@@ -139,8 +139,8 @@ func (l MeterLedger) AppendRow(to []byte, hour time.Time, r *series.Row) []byte 
 	return appendNumeric(to, r.Carried)
 }
 
-// Totals returns what is stored for the samples of an hour, without what it carries for
-// the hour before.
+// Totals returns the stored usage of an hour by workload and class. It excludes increases that
+// were carried over from the previous hour.
 func (l MeterLedger) Totals(ctx context.Context, db DB, hour time.Time) (map[series.Key]decimal.Decimal, error) {
 	type row struct {
 		series.Key

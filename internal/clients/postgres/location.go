@@ -92,8 +92,8 @@ func checkLocation(ctx context.Context, cfg Config) error {
 	return err
 }
 
-// storedLocations returns where a cluster without rows would start, and the
-// spellings of configured that have rows.
+// storedLocations finds the locations that equal configured apart from surrounding whitespace.
+// stored lists those that have rows, and fresh is the location to use if none has.
 func storedLocations(ctx context.Context, tx pgx.Tx, configured Location) (fresh Location, stored []Location, err error) {
 	want := configured.trimmed()
 	schemas, err := All[struct{ Name string }](ctx, tx, NewQuery("", sqlFile("installed_schemas"), versionTable))

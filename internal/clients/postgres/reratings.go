@@ -48,7 +48,7 @@ func AddRerating(ctx context.Context, tx pgx.Tx, clusterID string, r Rerating, n
 	if err != nil {
 		return err
 	}
-	if len(r.Quantities) == 0 { // Most re-ratings need no privilege on the next table.
+	if len(r.Quantities) == 0 { // Skip the copy, so that most re-ratings need no privilege on its table.
 		return nil
 	}
 	scaled := func(n *big.Int) pgtype.Numeric {

@@ -56,8 +56,8 @@ type Closing struct {
 
 	IdleHoursMissing *int                // Nil if no Subscription shares idle cost in Month.
 	IdleAwaited      []time.Time         // The hours of all settled months that lacked idle cost.
-	Settlements      []settlement.Record // Of the months whose idle cost it divided.
-	Contracts        []contract.Record   // Of the months whose contracts it applied.
+	Settlements      []settlement.Record // One for each month whose idle cost the close divided.
+	Contracts        []contract.Record   // One for each month whose contracts the close applied.
 
 	Cutoffs    []Cutoff
 	Statements []statement.Statement

@@ -37,7 +37,7 @@ type MeteredSubscription struct {
 	FirstWindow time.Time     // The first hour to read.
 	EndWindow   time.Time     // Exclusive.
 	Meters      charge.Meters // Their bases select between usage and requests.
-	Payer       int32         // Stands for it in [Usage.Payers]. Equal values give fewer totals.
+	Payer       int32         // Represents it in [Usage.Payers]. Subscriptions that share a value share totals.
 }
 
 func (s MeteredSubscription) activeToUnix() int64 {
@@ -97,17 +97,18 @@ type Usage struct {
 	Hour              time.Time
 	Meters            []charge.Usage // Valid until the next Usage is read.
 
-	// Only totals have these.
+	// Only the Claimed and Unclaimed totals have these fields.
 	Payers    []int32   // One for each Subscription that selects the usage.
 	Namespace string    // Only from [ReadNamespaceTotals].
-	LastHour  time.Time // Likewise. Hour is then the first.
+	LastHour  time.Time // Only from [ReadNamespaceTotals], whose totals span Hour to LastHour.
 
 	Workload charge.Workload // Only from [ReadWorkloadUsage].
 
 	requested map[meter.Name]*big.Rat
 }
 
-// Selections yields a total, meter by meter. metersOf resolves its Payers.
+// Selections yields one Selection for each meter of a total. metersOf returns the meters of an
+// entry of Payers.
 func (u Usage) Selections(metersOf func(payer int32) charge.Meters) iter.Seq[charge.Selection] {
 	payers := make([]charge.Meters, len(u.Payers))
 	for i, p := range u.Payers {

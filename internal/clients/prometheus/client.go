@@ -73,7 +73,8 @@ type Query struct {
 	// Raw allows a range vector as the result of a query without Step.
 	Raw bool
 
-	// Limit, if set, lets the server stop after one series more. The caller must count.
+	// Limit, if set, lets the server stop after Limit+1 series. The caller must count them to
+	// detect an excess.
 	Limit int
 }
 

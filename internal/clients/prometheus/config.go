@@ -63,7 +63,7 @@ func (c Config) parse() (*url.URL, http.Header, error) {
 	base, err := c.names().Parse(c.URL)
 	if err != nil {
 		if !strings.Contains(c.URL, "://") {
-			err = errors.New("it has no scheme") // What parses as one can be a user name.
+			err = errors.New("it has no scheme") // The parser may take a user name for the scheme, and quote it.
 		}
 		return nil, nil, fmt.Errorf("%s must be a URL such as http://prometheus.monitoring:9090: %w", URLVariable, err)
 	}

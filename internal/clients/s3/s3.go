@@ -99,7 +99,7 @@ func (b *Bucket) Put(ctx context.Context, key, origin, contentType string, conte
 	case conditional && code == minio.NotImplemented:
 		err = put(false)
 	case code == minio.PreconditionFailed:
-		// The writer may have been the library's own first attempt.
+		// The object exists, possibly because the library's own first attempt wrote it.
 		exists, err := b.check(ctx, key, origin)
 		if err != nil {
 			return err

@@ -19,7 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
-// meterLookupTimeout is well below the timeout of the webhook, which would admit the request.
+// meterLookupTimeout is well below the webhook's timeout, after which the API server would admit
+// the request unchecked.
 const meterLookupTimeout = 500 * time.Millisecond
 
 // checkAccountsAndSets rejects the BillingAccounts, SubscriptionSets and CostJobs that their

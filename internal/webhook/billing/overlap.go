@@ -14,8 +14,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
-// These bound the search, so that it does not delay a request. The command unbilled finds
-// what it misses.
+// These limits keep the search for overlaps from delaying a request. kubectl finops unbilled
+// reports the overlaps that it misses.
 const (
 	overlapTimeout       = 500 * time.Millisecond
 	maxOverlapSources    = 20

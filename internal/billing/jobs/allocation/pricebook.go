@@ -31,13 +31,15 @@ func (j *Job) resolvePriceBook(ctx context.Context, db postgres.DB, costJob *v1a
 	return book, err
 }
 
-// idlePrices returns the prices of OpenCost's costs, and the PriceBook that they are from.
-// That is the active one, which need not be the one that prices the run's allocations.
+// idlePrices returns the prices from which OpenCost computes costs, and the PriceBook that they
+// come from. That is the active PriceBook, which can differ from the one that prices the run's
+// allocations.
 func idlePrices(found []v1alpha1.PriceBook, used *postgres.PriceBookRow) (idle.Prices, pricing.PriceBook) {
 	for i := range found {
 		if b := objects.PriceBook(&found[i]); b.Active && b.Mode == pricing.Currency {
 			prices := idle.Prices{Currency: b.Currency, Own: meta.IsStatusConditionFalse(found[i].Status.Conditions, objects.TypePricingMounted)}
-			// The spec is ahead of OpenCost until that has restarted.
+			// Use the rates in the status, because OpenCost applies those in the spec only after a
+			// restart.
 			if capacity := pricing.CapacityRates(found[i].Status.ActivePricing); capacity != nil && !prices.Own {
 				prices.Rates = charge.RatesOf(capacity)
 			}

@@ -105,7 +105,8 @@ func (p publisher) applyAccount(ctx context.Context, a *v1alpha1.BillingAccount,
 		return client.IgnoreNotFound(err)
 	}
 	for _, e := range events {
-		// The event has an amount, and tenants may be able to read the namespace default.
+		// Use kube-system: the event contains an amount, and tenants may be able to read the
+		// default namespace.
 		err = errors.Join(err, p.reporter.events.CreateIn(ctx, metav1.NamespaceSystem, execution.Reference("BillingAccount", types.NamespacedName{Name: a.Name}, a.UID), e))
 	}
 	return err
@@ -141,7 +142,9 @@ func accountStatus(a *v1alpha1.BillingAccount, s *report.AccountSummary, month b
 	case known == nil:
 	case known.Period == month.String():
 		status.BudgetAlerts = known.DeepCopy()
-	case known.Period == previous.String(): // Its last hours and monthly fees are first seen now.
+	case known.Period == previous.String():
+		// The previous month's last hours and monthly fees are charged after it ends, and can
+		// reach a threshold.
 		events = addAlerts(known.DeepCopy(), budget, s.LastMonth)
 	}
 	events = append(events, addAlerts(status.BudgetAlerts, budget, s.MonthToDate)...)

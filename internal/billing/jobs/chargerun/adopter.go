@@ -31,9 +31,10 @@ func (a *adopter) consider(o *v1alpha1.Subscription) {
 	}
 }
 
-// adopt switches the restored Subscriptions to their original records, and returns subs
-// without those that only the controller can tell from a new owner's. A later run charges
-// them, and until then their records are not settled as missing.
+// adopt switches restored Subscriptions to their original records and returns the Subscriptions to
+// charge. It leaves out those that may instead belong to a new owner of the namespace, which only
+// the controller can determine. A later run charges them, and until then their records are not
+// settled as missing.
 func (a *adopter) adopt(ctx context.Context, subs []*subscriptionState, reporter eventReporter) ([]*subscriptionState, error) {
 	results, err := postgres.AdoptSubscriptions(ctx, a.db.pool, a.db.clusterID, a.db.now, a.candidates)
 	if err != nil {

@@ -37,13 +37,14 @@ func (p publisher) checkBudgets(ctx context.Context, subs []*subscriptionState) 
 			namespaces[s.key.Namespace] = true
 		}
 	}
-	if len(budgets) == 0 || p.scope.kind != scopeAll { // The other runs only finish deletions.
+	if len(budgets) == 0 || p.scope.kind != scopeAll { // A run with a narrower scope only finishes deletions.
 		return nil
 	}
 
 	month := bill.MonthOf(p.pinned.Hour)
 	previous := month.Previous()
-	// A budget that the last hours of a month exceed is first seen in the next one.
+	// The last hours of a month are charged in the next one, so check the previous month once more
+	// for budgets that it had not exceeded yet.
 	unfinished := map[string]bill.Budget{}
 	for _, s := range subs {
 		c := s.observed.budget

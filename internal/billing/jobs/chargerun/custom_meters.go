@@ -78,7 +78,7 @@ func (p plan) metersInUse(recorded []postgres.RecordedMeter) (declared, measured
 		case m.Declared:
 			m.First = first
 			declared = append(declared, m)
-		default: // The hours before its creation have no usage.
+		default: // A measured meter has no usage before its creation.
 			m.First = hour.Later(m.First, first)
 			measured = append(measured, m)
 		}
@@ -86,7 +86,8 @@ func (p plan) metersInUse(recorded []postgres.RecordedMeter) (declared, measured
 	return declared, measured
 }
 
-// noteMeters lowers the first hour of each meter that the Subscription waits for.
+// noteMeters records in firsts, for each custom meter that the Subscription's charges depend on,
+// the earliest hour that is left to charge. It fails the Subscription if a meter is not recorded.
 func (s *subscriptionState) noteMeters(run charge.Run, firsts map[meter.Name]time.Time) {
 	for _, m := range s.calculator.Custom() {
 		progress, recorded := run.Custom[m.Name]

@@ -41,8 +41,8 @@ func (l loader) resolveDates(ctx context.Context, snap snapshot) error {
 	return nil
 }
 
-// expectEnd limits the charges to the end that dates cause. watermark is the last final
-// hour or zero; the controller does not date a deactivation into it either.
+// expectEnd stops the charges at expectedEnd. watermark is the last final hour, or zero. An end
+// within the final hours is moved after them, as the controller moves the deactivation.
 func (s *subscriptionState) expectEnd(watermark time.Time) {
 	if !s.expectedEnd.IsZero() {
 		s.calculator = new(s.calculator.Expecting(s.expectedEnd, watermark.Add(hour.Length)))

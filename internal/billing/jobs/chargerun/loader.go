@@ -129,7 +129,8 @@ func (l loader) uncountedHours(ctx context.Context, boundary time.Time) (postgre
 		hours.First = last.Add(hour.Length)
 	}
 	if l.scope.kind != scopeAll {
-		hours.End = hours.First // It still recounts the earlier hours that it charges.
+		// A narrower run counts no new hour, but still recounts the earlier hours that it charges.
+		hours.End = hours.First
 	}
 	return hours, nil
 }

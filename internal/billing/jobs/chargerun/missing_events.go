@@ -99,8 +99,9 @@ func (r eventReporter) reportMissing(ctx context.Context, notices []missingNotic
 	}
 }
 
-// namespaceFor returns the namespace of a notice's event. That of a missing Subscription may
-// have a new owner, which a collector cannot find out, so it gets no event with an amount.
+// namespaceFor returns the namespace for a notice's event. An event that contains an amount is
+// kept out of the missing Subscription's namespace, because that may have a new owner and a
+// collector cannot check this.
 func (r eventReporter) namespaceFor(n missingNotice) string {
 	switch {
 	case n.event.Reason != v1alpha1.ReasonImplausibleCharge:

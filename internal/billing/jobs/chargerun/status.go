@@ -83,9 +83,9 @@ func emptyMonth(costs []v1alpha1.CostBucket) time.Time {
 	return month
 }
 
-// statusIsFinal reports whether the status already shows empty buckets for a month
-// after billing ended, last month's total and the state of the budget, which orphans can
-// still change. Further writes would only move the buckets' dates.
+// statusIsFinal reports whether a further status write would only move the dates of the cost
+// buckets. That is the case once the status shows empty buckets for a month after billing ended,
+// last month's total and the current budget condition, which orphaned children can still change.
 func (s *subscriptionState) statusIsFinal() bool {
 	return s.chargeable() && !s.observed.emptyMonth.IsZero() && s.calculator.EndedBy(s.observed.emptyMonth) && s.observed.parked.status != metav1.ConditionTrue &&
 		!s.hasNewTotal() && equality.Semantic.DeepEqual(s.budgetCondition, s.observed.budget)

@@ -38,7 +38,7 @@ type subscriptionState struct {
 	finalizerRemoved bool // Deleted, and has only other finalizers.
 	observed         observedStatus
 	budget           *v1alpha1.Budget
-	self             gate.Subscription // For the dates of its family.
+	self             gate.Subscription // The input for resolving the start and end dates of its family.
 
 	recordedRoot string                  // The compatibility root of a restored object's record.
 	missing      *postgres.MissingRecord // Nil if the object exists.
@@ -48,9 +48,9 @@ type subscriptionState struct {
 	offeringUID       string             // The Offering whose terms apply.
 	offeringVersionID int64
 	billedSpec        *v1alpha1.OfferingSpec
-	expectedEnd       time.Time // Zero unless dates end it.
+	expectedEnd       time.Time // When an end date deactivates it, or zero.
 	versionID         int64
-	declares          bool           // It has or had quantities.
+	declares          bool           // It has or had spec.quantities.
 	windows           charge.Windows // The hours left to charge.
 	releasable        bool           // This run releases it, unless it fails or changes.
 

@@ -57,12 +57,13 @@ func abridge(parts []string) string {
 
 // unbilledUsage is the usage of Subscriptions for which a run writes no charge.
 type unbilledUsage struct {
-	unrated    usageCount // In finalized hours.
-	unratedYet usageCount // Of custom meters, in provisional hours.
+	unrated    usageCount // Usage without a rate in finalized hours.
+	unratedYet usageCount // Usage of custom meters without a rate in provisional hours.
 	uncharged  usageCount // See objects.CustomUsage.
 
-	// The quantities of custom meters in finalized hours, first those of the current
-	// Subscription, whose rows may still be rejected, and then those of the batch.
+	// pending and batch hold the unbilled quantities of custom meters in finalized hours. Those of
+	// the current Subscription stay in pending until its rows are accepted, and then move to
+	// batch.
 	pending []postgres.CustomUnbilled
 	batch   map[postgres.UnbilledKey]*big.Rat
 }

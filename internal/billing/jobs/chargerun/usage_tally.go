@@ -27,8 +27,9 @@ type usageTally struct {
 	count int                         // The number of hours in sum.
 }
 
-// payerOf returns the number that stands for meters in the totals of the usage query.
-// Subscriptions with equal meters and bases share one, which keeps the totals few.
+// payerOf returns the index of meters in w.payers, adding it if necessary. The usage query groups
+// its totals by this index, so Subscriptions with equal meters and bases share one to keep the
+// result small.
 func (w *batchWriter) payerOf(meters charge.Meters) int32 {
 	same := func(a, b charge.Meter) bool { return a.Name == b.Name && a.Basis == b.Basis }
 	var payer int32

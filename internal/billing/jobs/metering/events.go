@@ -102,7 +102,8 @@ func (m *meterRun) report(ctx context.Context) error {
 	}
 	if o.uncounted.Series > 0 {
 		e := execution.Warning(ReasonUsageUncounted, collection.DescribeHours(o.final)+": "+m.meter.DescribeUncounted(o.uncounted, m.unit))
-		if o.uncounted.Amount.Mul(decimal.FromInt(100)).Cmp(o.total) < 0 { // Below 1%, as with ordinary pod churn.
+		if o.uncounted.Amount.Mul(decimal.FromInt(100)).Cmp(o.total) < 0 {
+			// Ordinary pod churn leaves less than 1% uncounted, which needs no warning.
 			e = execution.Normal(e.Reason, e.Message)
 		}
 		m.event(ctx, e)

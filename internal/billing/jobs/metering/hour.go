@@ -18,14 +18,15 @@ import (
 
 const rowsBuffer = 256 << 10
 
-// A measuredHour is an hour between Prometheus and the database.
+// A measuredHour is an hour that was read from Prometheus and is not stored yet.
 type measuredHour struct {
 	postgres.Measurement
 
 	summary series.Summary
 }
 
-// collect measures and stores one hour. A failure concerns this hour alone, and err the run.
+// collect measures and stores one hour. It returns failure if only this hour failed, and err if
+// the run must stop.
 func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error) {
 	before := m.at(h)
 	if m.held(h) && before.State == collection.Open && before.SameSource && !before.UpdatedAt.Before(h.Add(hour.Length)) {
@@ -43,7 +44,7 @@ func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error
 	}
 	switch {
 	case after.Doubt != "" && before.SameSource && after.Samples < before.Samples:
-		// Prometheus has lost samples that were already stored.
+		// Prometheus has lost samples that were already stored, so keep the stored rows.
 		after.Rows = before.Rows
 		after.Samples = before.Samples
 		after.Digest = before.Digest

@@ -15,7 +15,7 @@ import (
 
 // lateSamples is what Prometheus has received for a counter's hours since they became final.
 type lateSamples struct {
-	count     *int64 // Of the hour that is about to become final; nil if unknown.
+	count     *int64 // The samples of the hour that is about to become final; nil if unknown.
 	carried   map[series.Key]decimal.Decimal
 	rechecked []postgres.Recheck
 }
@@ -27,7 +27,8 @@ func (m *meterRun) findLateSamples(ctx context.Context, h time.Time) (lateSample
 	var late lateSamples
 	previous := h.Add(-hour.Length)
 	first := previous
-	if !m.Settings.Limits.Finalizes(h.Add(hour.Length), m.Pinned, m.Started) { // Once per run.
+	if !m.Settings.Limits.Finalizes(h.Add(hour.Length), m.Pinned, m.Started) {
+		// Only the last hour that a run finalizes rechecks the whole lookback window.
 		first = h.Add(-time.Duration(max(m.Settings.Limits.LookbackHours, 1)) * hour.Length)
 	}
 	for first.Before(h) && !m.comparable(first) {

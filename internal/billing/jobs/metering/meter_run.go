@@ -31,7 +31,7 @@ type meterRun struct {
 	object  *corev1.ObjectReference // Nil if the CustomMeter is gone.
 	ledger  postgres.MeterLedger
 
-	first, last time.Time                       // The hours of its life.
+	first, last time.Time                       // The first and last hour in which the meter exists.
 	hours       map[int64]postgres.MeasuredHour // The ledger by Unix time, kept up to date.
 	due         []time.Time
 

@@ -56,7 +56,8 @@ func (r *run) meters(ctx context.Context) ([]*meterRun, error) {
 	return meters, nil
 }
 
-// newMeterRun takes the meter's position by age among those that exist, or zero.
+// newMeterRun prepares the collection of one meter. rank is its position by age among the existing
+// CustomMeters, from 1, or zero if it is deleted.
 func (r *run) newMeterRun(v postgres.ObjectVersion, spec *v1alpha1.CustomMeterSpec, first time.Time, rank int) *meterRun {
 	m := &meterRun{
 		run: r, unit: spec.Unit, first: first, last: r.Pinned,

@@ -26,7 +26,8 @@ var exportTypes = map[export.Format]string{export.CSV: "text/csv", export.Parque
 var errOccupied = errors.New("the key holds an object of another installation, or of a close that a restore has lost: " +
 	"change spec.monthClose.delivery.s3.prefix, or move that object")
 
-// bucketChannel addresses the deliveries to the bucket and returns how to make them.
+// bucketChannel sets the destination of the open S3 deliveries, and returns the function that
+// prepares each upload.
 func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
 	spec := r.spec.Delivery.S3
 	if spec == nil {

@@ -18,13 +18,13 @@ import (
 // statements that may have been sent.
 const ReasonCloseMissing = "CloseMissing"
 
-// progress is how far the months are closed.
+// progress records which months are closed, and why the next one is not.
 type progress struct {
 	lastClosed bill.Month // Zero if none is.
 	next       bill.Month
 	replaced   bool           // Another CostJob ran before this one.
-	blockers   []bill.Blocker // Of next.
-	err        error          // Of closing next.
+	blockers   []bill.Blocker // What blocks the close of next.
+	err        error          // The error from closing next.
 }
 
 func (r *run) start(ctx context.Context) (*progress, error) {

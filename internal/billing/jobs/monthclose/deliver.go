@@ -13,7 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 )
 
-// defaultTimeout is that of the CRD.
+// defaultTimeout equals the default in the CRD.
 const defaultTimeout = 2 * time.Minute
 
 // deliver queues the months that were closed, and attempts each open delivery that is due.
@@ -40,9 +40,10 @@ func (r *run) deliver(ctx context.Context) error {
 	if len(open) == 0 {
 		return errors.Join(announced, r.reportDeliveries(ctx, nil))
 	}
-	before := r.reportDeliveries(ctx, open) // In case this run does not end.
+	before := r.reportDeliveries(ctx, open) // Publish the status now, in case this run is killed.
 
-	// What has failed before, or has crashed a run, goes last.
+	// Deliveries that have failed or crashed a run go last, so that they cannot hold up the
+	// others.
 	slices.SortStableFunc(open, func(a, b delivery.Delivery) int { return cmp.Compare(a.Attempts, b.Attempts) })
 	var lanes errgroup.Group
 	for _, l := range []struct {

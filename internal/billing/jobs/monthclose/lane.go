@@ -38,7 +38,8 @@ const MinDeadline = sendingTime + exportTimeout + 30*time.Minute
 // reports all faults that need no server, so that they do not count as having reached one.
 type prepareFunc func(context.Context, delivery.Delivery) (transfer func(context.Context) error, err error)
 
-// errNotAddressed concerns a delivery that a user queued after the run had addressed the others.
+// errNotAddressed is the failure of a delivery that a user queued after the run had chosen the
+// destinations.
 var errNotAddressed = errors.New("queued during a run; the next one sends it")
 
 var errUnconfirmed = fmt.Errorf("not retried, because %d copies were sent without a confirmation and may have arrived: "+
@@ -70,7 +71,8 @@ func (r *run) newLane(prepare prepareFunc, export bool) *lane {
 	return l
 }
 
-// work attempts the deliveries and records their outcomes. Its error is one of the database or ctx.
+// work attempts the deliveries and records their outcomes. It returns an error only if the
+// database fails or ctx is done.
 func (l *lane) work(ctx context.Context, open []delivery.Delivery) (err error) {
 	defer func() { err = errors.Join(err, l.transfers.Wait()) }()
 	began := l.Clock.Now()
@@ -147,7 +149,8 @@ const recordTimeout = 3 * time.Second
 func (l *lane) record(ctx context.Context, d delivery.Delivery, stage delivery.Stage, failure error) error {
 	err := l.queue.Record(ctx, d, stage, failure, l.Clock.Now())
 	if err != nil && failure == nil {
-		// Without the record, the next run sends it again.
+		// Retry even during shutdown: if the success is not recorded, the next run repeats the
+		// delivery.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 		defer cancel()
 		return l.queue.Record(ctx, d, stage, nil, l.Clock.Now())

@@ -19,7 +19,8 @@ import (
 
 const pdfType = "application/pdf"
 
-// mailChannel addresses the mail deliveries and returns how to make them.
+// mailChannel sets the recipients of the open mail deliveries, and returns the function that
+// prepares each mail.
 func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 	spec := r.spec.Delivery.Mail
 	if spec == nil {
@@ -38,7 +39,8 @@ func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 	}
 	sender, unusable := r.sender()
 	return func(ctx context.Context, d delivery.Delivery) (func(context.Context) error, error) {
-		// A resend can reopen a former recipient's delivery after Route.
+		// Look up the recipients again, because a resend can reopen a former recipient's delivery
+		// after Route.
 		to, err := book.Recipients(d)
 		if len(to) == 0 && len(spec.FallbackTo) > 0 {
 			to = texts(spec.FallbackTo)

@@ -38,7 +38,7 @@ func Validate(spec *v1alpha1.MonthClose) error {
 	if err := q.Validate(); err != nil {
 		errs = append(errs, errors.New(fieldNames.Replace(err.Error())))
 	}
-	// With such an issuer, no statement would ever have a PDF.
+	// Reject an issuer that cannot be printed, because every statement's PDF would fail.
 	var sample statement.Statement
 	sample.Issuer = q.Issuer
 	sample.IssuerDetails = q.IssuerDetails

@@ -70,7 +70,8 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 	}), err)
 }
 
-// warnings summarizes those that are stored with a close, which includes what a person allowed.
+// warnings summarizes the warnings that are stored with a month's close. They include the blockers
+// that a user overrode.
 func (r *run) warnings(ctx context.Context, month bill.Month) (counts map[string]int32, lines []string, err error) {
 	err = r.billing.Read(ctx, store.Scope{}, func(snap *store.Snapshot) error {
 		stored, err := statements.Warnings(ctx, snap, month)

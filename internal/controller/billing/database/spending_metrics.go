@@ -83,7 +83,7 @@ func (g *gaugeList) addAccount(a spending.Account) {
 	}
 }
 
-// spendingMetrics never returns nil.
+// spendingMetrics converts a month's amounts to gauges. The result is never nil.
 func spendingMetrics(m spending.Month, omitted spending.Omitted) []prometheus.Metric {
 	var g gaugeList
 	for _, a := range m.Accounts {

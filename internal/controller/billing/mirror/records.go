@@ -68,7 +68,7 @@ func (r records) put(uid string, next record) {
 		*repeated = unique.Make(*repeated).Value()
 	}
 	if next.Root == uid {
-		next.Root = uid // Frees the copy.
+		next.Root = uid // Share one string, so that the equal copy can be freed.
 	}
 	next.uid = uid
 	r.byUID[uid] = &next

@@ -134,7 +134,9 @@ func (m *Mirror) cacheAdoption(c *postgres.RestoreCandidate, result postgres.Ado
 		m.subscriptions.remove(c.UID)
 		m.cacheRecord(result.LatestSubscription)
 	} else if result.Ownership == postgres.UnknownAccount {
-		m.loaded = false // The cache lacks the open record, or the caller would have read the namespace.
+		// The caller did not read the namespace, so the cache must lack the open record. Reload
+		// it.
+		m.loaded = false
 		delete(m.lookups, c.UID)
 		return
 	}

@@ -25,7 +25,7 @@ func (i Installation) MountProblem(ctx context.Context, live client.Reader, conf
 	pod := d.Spec.Template.Spec
 	for _, c := range pod.InitContainers {
 		if len(mountedFiles(pod, c, configMap, key)) > 0 {
-			return "", nil // It may copy the file to a writable volume.
+			return "", nil // An init container may copy the file to a writable volume.
 		}
 	}
 	problem := fmt.Sprintf("Deployment %s does not mount %s of ConfigMap %s", name, key, configMap)

@@ -45,7 +45,7 @@ func (t *priceTracker) observe(b *v1alpha1.PriceBook, at time.Time) {
 // the change.
 func (t *priceTracker) commit(b *v1alpha1.PriceBook) []warning.Warning {
 	if b.Status.ObservedPrices == nil {
-		return nil // Pruned by the CRD of an older release.
+		return nil // The CRD of an older release prunes the field.
 	}
 	previous := t.last.Swap(b.Status.ObservedPrices.DeepCopy())
 	if previous == nil {

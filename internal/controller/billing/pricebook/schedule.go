@@ -43,7 +43,7 @@ func setupSchedules(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror) er
 			}
 			unused, err := m.StoreSchedule(ctx, string(b.UID), objects.PriceBook(b))
 			if unused {
-				return reconcile.Result{RequeueAfter: o.Poll}, nil // A collector may start to use it.
+				return reconcile.Result{RequeueAfter: o.Poll}, nil // A collector may start to use the PriceBook.
 			}
 			return reconcile.Result{}, err
 		}))

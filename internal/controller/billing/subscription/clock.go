@@ -45,9 +45,10 @@ func (e *external) decideWithinBounds(ctx context.Context, s *v1alpha1.Subscript
 	return gate.Decide(in)
 }
 
-// finalBefore returns the end of the final hours of a Subscription that dates ended at end. A
-// run that began before the date was set may be finalizing later hours, so it fails while one
-// is in progress. Waiting loses nothing, because any later run knows the date.
+// finalBefore returns the end of the final hours of a Subscription that an end date deactivates at
+// end. It fails while a charge run for a later hour is in progress, because a run that began
+// before the date was set may be finalizing hours after end. Waiting loses nothing, because any
+// later run knows the date.
 func (e *external) finalBefore(ctx context.Context, s *v1alpha1.Subscription, end, now time.Time) (*time.Time, error) {
 	p, err := e.mirror.ChargeProgress(ctx, string(s.UID))
 	switch {

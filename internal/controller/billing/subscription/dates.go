@@ -196,7 +196,7 @@ func untilNextDate(c clock.PassiveClock, mg resource.Managed, poll time.Duration
 	}
 	// A date can pass during the reconcile. One that is long past does not need a timer.
 	if left := next.Sub(now); left > -time.Minute {
-		return min(poll, max(left-left/8, time.Second)) // The interval gets a jitter of 10%.
+		return min(poll, max(left-left/8, time.Second)) // Requeue early, because a jitter of up to 10% is added.
 	}
 	return poll
 }

@@ -117,8 +117,9 @@ func (e *external) awaitProviders(ctx context.Context, in *gate.Input) error {
 	return nil
 }
 
-// awaitMember returns an error if a Subscription that was not found is a member whose record
-// is open and whose set recreates it, or if that cannot be determined.
+// awaitMember checks whether a Subscription that was not found is about to be recreated by its
+// SubscriptionSet, which requires an open record. It returns an error if so, or if that cannot be
+// determined.
 func (e *external) awaitMember(ctx context.Context, k ref.Key) error {
 	for _, m := range e.mirror.OpenMembers(ctx, k) {
 		// A member that has ended is still open until its deactivation is mirrored.

@@ -53,7 +53,9 @@ func readCluster(ctx context.Context, from client.Reader, cached bool) (*cluster
 		if err := from.List(ctx, page, opts...); err != nil {
 			return nil, errors.Wrap(err, "cannot list the Subscriptions")
 		}
-		for i := range page.Items { // These are most of the memory. The items are shallow copies.
+		for i := range page.Items {
+			// These fields take most of the memory. The items are shallow copies, so clearing them
+			// does not modify the cache.
 			page.Items[i].ManagedFields = nil
 			page.Items[i].Status.Costs = nil
 		}
@@ -61,7 +63,7 @@ func readCluster(ctx context.Context, from client.Reader, cached bool) (*cluster
 		next = page.Continue
 		more = !cached && page.Continue != ""
 	}
-	// These come last, so that they are no older than a long list of Subscriptions.
+	// List the other kinds last, so that they are no older than a long list of Subscriptions.
 	for _, list := range []client.ObjectList{offerings, namespaces, sets} {
 		if err := from.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 			return nil, errors.Wrap(err, "cannot list the Offerings, namespaces and SubscriptionSets")

@@ -137,7 +137,8 @@ func (p *planner) sortMembers(namespace string) (current, outdated *v1alpha1.Sub
 	return current, outdated
 }
 
-// retire frees the name of a member that has ended. Its sources still determine its last hour.
+// retire deletes a member that has ended, which frees its name. It repairs the usage sources
+// first, because they still determine the charges of its last hour.
 func (p *planner) retire(s *v1alpha1.Subscription) {
 	after := s.DeepCopy()
 	after.Spec.UsageSources = ownSources(s.Namespace)
@@ -205,7 +206,7 @@ func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
 	after := old.DeepCopy()
 	after.Spec.UsageSources = ownSources(old.Namespace)
 	if successor != nil {
-		after.Spec.EndsAt = nil // Until the successor is sure to start.
+		after.Spec.EndsAt = nil // Set no end date until the successor is sure to start.
 	}
 	next := "set prune to replace it"
 	switch {
@@ -233,7 +234,8 @@ func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
 	p.exceptf(old.Namespace, v1alpha1.ReasonOutdated, "subscription %s to offering %s differs from the template; %s", old.Name, old.Spec.OfferingRef, next)
 }
 
-// handOver sets the end in after, a copy of old, and describes the next step.
+// handOver aligns the end date of old with the start date of its successor. It sets the end date
+// in after, a copy of old, and returns a description of the next step.
 func (p *planner) handOver(old, after, successor *v1alpha1.Subscription) string {
 	repaired := conform(p.set, successor)
 	at := successor.Spec.StartsAt
@@ -251,7 +253,8 @@ func (p *planner) handOver(old, after, successor *v1alpha1.Subscription) string 
 		after.Spec.EndsAt = at
 		next = fmt.Sprintf("%s replaces it at %s", successor.Name, at.UTC().Format(time.RFC3339))
 	case at.Sub(p.now) < settleTime && !undecided:
-		repaired.Spec.StartsAt = p.paidUntil(old, p.now.Add(2*settleTime)) // It would miss its date, and then overlap.
+		// The successor would miss its start date and then overlap with old, so postpone it.
+		repaired.Spec.StartsAt = p.paidUntil(old, p.now.Add(2*settleTime))
 	}
 	p.patch(successor, repaired)
 	return next

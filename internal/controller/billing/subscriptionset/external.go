@@ -73,7 +73,7 @@ func (e *external) Observe(ctx context.Context, set *v1alpha1.SubscriptionSet) (
 		return managed.ExternalObservation{}, err
 	}
 	if len(e.plan.writes) > 0 {
-		return managed.ExternalObservation{ResourceExists: true}, nil // Update reports, with the errors of the writes.
+		return managed.ExternalObservation{ResourceExists: true}, nil // Update sets the status, including write errors.
 	}
 	report(set, e.plan)
 	row, err := objects.Stored(set, set.Spec, e.clockOffset)

@@ -23,7 +23,7 @@ type Visitor = func(e bill.Entry, provisional bill.Micros) error
 type View struct {
 	bill.Period // It ends with the hour in progress at the latest, and can be empty.
 
-	end   time.Time     // Of the hour in progress.
+	end   time.Time     // The end of the hour in progress.
 	spans []bill.Period // The days or months of Period.
 }
 
@@ -105,7 +105,7 @@ type Fee struct {
 	charges []charge
 }
 
-// A charge says under which version the fee was charged in a span.
+// A charge records the Subscription version under which the fee was charged in a span.
 type charge struct {
 	at      int64 // Unix seconds of any instant of the span.
 	version *bill.Version
@@ -119,7 +119,8 @@ func (f *Fee) Charged(e bill.Entry) {
 	}
 }
 
-// A balance is the part of a fee period that has passed and is charged later.
+// A balance is the fee for the elapsed part of the fee period in progress. It has accrued, but is
+// charged only when the period ends.
 type balance struct {
 	amount, provisional bill.Micros
 	version             *bill.Version
@@ -199,7 +200,9 @@ func (v View) Unsettled(f *Fee, month bill.Month) (bill.Sums, error) {
 	return sums, nil
 }
 
-// change returns closing minus opening, in one part if both belong to the same group.
+// change returns closing minus opening. The result is one balance if both have the same version
+// and currency. Otherwise they belong to different bill entries, and it is the negated opening
+// balance followed by the closing one.
 func change(opening, closing balance) [2]balance {
 	opening.amount = -opening.amount
 	opening.provisional = -opening.provisional
@@ -227,9 +230,9 @@ func (v View) balance(f *Fee, fee tick.Fee, t time.Time) (balance, error) {
 	return b, nil
 }
 
-// owner returns the version under which the fee period that ends at due is
-// charged, so that the labels of a bill and of its accrued view agree. The first of spans, if
-// there is one, has that charge.
+// owner returns the Subscription version under which the fee period that ends at due is charged,
+// so that a bill and its accrued view have the same labels. spans is empty, or starts with the
+// span that contains that charge.
 func (f *Fee) owner(due time.Time, spans []bill.Period) (version *bill.Version) {
 	var charges []charge
 	if len(spans) > 0 {

@@ -14,12 +14,15 @@ type Claims map[meter.Name]*Claim
 type Claim struct {
 	Measured *big.Rat
 
-	// These count whole allocations (one workload's usage in one hour). One is claimed
-	// if a Subscription selects any part of it, regardless of its Offering's meters.
+	// Unclaimed and Unrated count whole allocations (one workload's usage in one hour). An
+	// allocation is claimed if a Subscription selects any part of it, regardless of the meters of
+	// its Offering.
 	Unclaimed *big.Rat // Not selected by any Subscription.
 	Unrated   *big.Rat // Selected, but without a PriceBook or a rate.
 
-	// Unbilled is exact about meters and seconds. It is nil if it was not recorded.
+	// Unbilled is the usage that is not charged exactly once. Unlike Unclaimed and Unrated, it
+	// takes each Subscription's meters and active seconds into account. It is nil if it was not
+	// recorded.
 	Unbilled Leaks
 }
 

@@ -25,7 +25,8 @@ type Series struct {
 	SumPerUnit *big.Rat // How much of Total makes one unit.
 }
 
-// SelectedBy reports whether any source matches the series. None matches one without a namespace.
+// SelectedBy reports whether any source matches the series. A series without a namespace is never
+// selected.
 func (s *Series) SelectedBy(sources []Source) bool {
 	return s.Namespace != "" && s.Workload.SelectedBy(sources)
 }

@@ -9,14 +9,14 @@ import (
 // A LeakReason says why usage is not charged exactly once.
 type LeakReason string
 
-// The reasons.
+// The reasons why usage is not charged exactly once.
 const (
-	NoSubscription LeakReason = "NoSubscription" // No active Subscription selects it.
-	NoNamespace    LeakReason = "NoNamespace"    // It is a series without the label namespace.
-	NoMeter        LeakReason = "NoMeter"        // The Offerings of those that do lack the meter.
-	NoRequest      LeakReason = "NoRequest"      // They charge by request, and it has none.
-	NoRate         LeakReason = "NoRate"         // It has no PriceBook, or that has no rate.
-	BilledTwice    LeakReason = "BilledTwice"    // Several Subscriptions are charged for it.
+	NoSubscription LeakReason = "NoSubscription" // No active Subscription selects the usage.
+	NoNamespace    LeakReason = "NoNamespace"    // The series has no namespace label.
+	NoMeter        LeakReason = "NoMeter"        // No selecting Subscription's Offering has the meter.
+	NoRequest      LeakReason = "NoRequest"      // The meter charges by request, and the workload requests nothing.
+	NoRate         LeakReason = "NoRate"         // There is no PriceBook, or it has no rate for the meter.
+	BilledTwice    LeakReason = "BilledTwice"    // Several Subscriptions are charged for the usage.
 )
 
 // Unclaimed reports whether the usage is charged to no Subscription, whatever the rates.
@@ -30,14 +30,14 @@ type Leak struct {
 	BookID   int64      `json:"pricebookId"` // Zero without a PriceBook.
 	Quantity *big.Rat   `json:"quantity"`
 
-	Month time.Time `json:"-"` // That of the Selection.
+	Month time.Time `json:"-"` // Copied from [Selection.Month].
 }
 
 // A Selection is usage that the same Subscriptions select for all of its duration. It
 // may sum allocations only if they agree in whether their request is zero, and in whether
 // it exceeds their usage.
 type Selection struct {
-	Usage // Always as measured.
+	Usage // The measured usage, whatever basis the payers are charged on.
 
 	Requested *big.Rat // Needed only if a payer has another basis than the usage.
 	Payers    []Meters // The meters of each Subscription.

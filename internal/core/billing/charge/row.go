@@ -44,8 +44,8 @@ type Details struct {
 	// CloseOut marks a row that was written in advance by [Calculator.CloseOut].
 	CloseOut bool `json:"closeOut,omitempty"`
 
-	// Used is the measured usage of a row whose quantity is on another basis and differs
-	// from it. A row with Books has it there. Earlier releases did not record it.
+	// Used is the measured usage, if the row is charged on another basis and its quantity differs.
+	// If Books is set, each of them has its own Used instead. Earlier releases did not record it.
 	Used json.Number `json:"used,omitempty"`
 
 	// Books is the breakdown of a row that was priced by several PriceBooks.

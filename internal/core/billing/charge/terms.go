@@ -95,9 +95,10 @@ func NewCalculator(terms Terms, active tick.ActivePeriod, hasSources bool) Calcu
 	return c
 }
 
-// Expecting returns the calculator for a Subscription that a date will end. Nothing is charged
-// beyond it, and no hour that it affects becomes final before the deactivation is recorded.
-// finalEnd is the end of the hours that are final already.
+// Expecting returns the calculator for a Subscription that will be deactivated at end because of
+// an end date. Nothing is charged after end, and no hour that end affects becomes final before the
+// controller has recorded the deactivation. finalEnd is the end of the hours that are already
+// final.
 func (c Calculator) Expecting(end, finalEnd time.Time) Calculator {
 	if c.active.Ended() {
 		return c
@@ -120,7 +121,9 @@ func (c Calculator) Metered() bool { return c.metered }
 // Custom returns the custom meters of the terms.
 func (c Calculator) Custom() Meters { return c.terms.Custom }
 
-// Uses reports whether one of [Calculator.Custom] can have usage, so that charges wait for it.
+// Uses reports whether the Subscription can have usage of a custom meter with progress m: the
+// meter is declared, or the Subscription has a usage source. If so, its hours become final only
+// when the meter's do.
 func (c Calculator) Uses(m MeterProgress) bool { return m.Declared || c.hasSources }
 
 // SharesIdle reports whether the Subscription pays a share of idle cost.

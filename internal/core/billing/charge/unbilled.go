@@ -15,7 +15,9 @@ import (
 type Payer struct {
 	Active tick.ActivePeriod
 	Meters Meters
-	Rated  bool // It has a rate for the allocation, which a re-rating can give to one payer alone.
+	// Rated is true if this payer has a rate for the allocation. Payers can differ, because a
+	// re-rating can give a rate to only one of them.
+	Rated bool
 }
 
 // Unbilled returns the quantity of an allocation that a charge run counts as charged to none
@@ -44,7 +46,8 @@ func (acc *Accumulator) Unbilled(a *Allocation, window time.Time, name meter.Nam
 				rated = append(rated, p.Rated)
 			}
 		}
-		// Without PriceBooks, NoRate involves the payers that have something to be charged for.
+		// With no PriceBooks, Leak reports NoRate for all usage that would be charged, and lists
+		// the payers that would pay. The usage is unbilled only if none of those has a rate.
 		leak, involved, found := s.Leak(nil)
 		if found && (leak.Reason != NoRate || !slices.ContainsFunc(involved, func(i int) bool { return rated[i] })) {
 			sum.Add(sum, leak.Quantity)

@@ -16,14 +16,14 @@ type Run struct {
 	// change. It is never after Hour. If zero, no usage is final.
 	FinalBefore time.Time
 
-	// Custom has the same for each custom meter. No hour of a meter without an entry is final.
+	// Custom holds the progress of each custom meter. A meter without an entry has no final hour.
 	Custom map[meter.Name]MeterProgress
 }
 
 // MeterProgress says which hours of a custom meter can be finalized.
 type MeterProgress struct {
 	FinalBefore time.Time
-	Declared    bool // It needs no usage source.
+	Declared    bool // Its quantities come from spec.quantities, so it needs no usage source.
 }
 
 // Windows are the hours that a run must write for one Subscription.

@@ -69,9 +69,9 @@ func (t *Tally) Merge(other *Tally) {
 // An Hour is the cost of one hour.
 type Hour struct {
 	Amounts map[string]map[meter.Name]money.Micros // By namespace and kind. Empty if no cost is known.
-	Whole   bool                                   // No allocation is left out.
+	Whole   bool                                   // Amounts includes the cost of every allocation.
 
-	OwnPrices bool // OpenCost did not read the PriceBook's rates.
+	OwnPrices bool // OpenCost used its own prices instead of the PriceBook's rates.
 }
 
 // Hour returns the sums, rounded down to the micro. OpenCost sends five decimal places, which

@@ -51,7 +51,8 @@ type Delivery struct {
 	DeliveredAt time.Time `json:"deliveredAt,omitzero"`
 	Error       string    `json:"error,omitempty"`
 
-	// Mails since the last resend that the server did not confirm, and those that may have arrived.
+	// Failures counts the mails since the last resend that the server did not confirm. Unconfirmed
+	// counts those that may have arrived anyway.
 	Failures    int `json:"-"`
 	Unconfirmed int `json:"-"`
 

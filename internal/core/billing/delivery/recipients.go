@@ -23,10 +23,11 @@ type NamespaceHistory struct {
 	Name      string
 	Reused    bool     // Several namespaces have had the name.
 	Vacated   bool     // All its Subscriptions have ended. The next owner may have none yet.
-	Addresses []string // To which its statements were addressed.
+	Addresses []string // The addresses that its earlier statements were sent to.
 }
 
-// doubt says why an entry without a uid may be meant for another owner. It is empty if it cannot.
+// doubt returns why the addresses in n, which has no namespace UID, may belong to another owner of
+// the name. It returns "" if there is no such risk.
 func (h NamespaceHistory) doubt(n NamespaceRecipients) string {
 	switch {
 	case h.Reused:

@@ -95,9 +95,9 @@ func startedMeanwhile(in Input) bool {
 	return verdict.Passes()
 }
 
-// awaitsStart reports whether a blocked Subscription will be activated at its start date
-// even if the controller is late. After that date, only a failed read or a relative that is
-// about to be activated keeps that promise.
+// awaitsStart reports whether a blocked Subscription will be activated as of its start date, even
+// if the controller is late. Once that date has passed, this holds only while the Subscription is
+// blocked by a failed read or by a relative that is about to be activated.
 func awaitsStart(in Input, failed error) bool {
 	s := in.Self
 	if s.StartsAt.IsZero() {

@@ -46,18 +46,18 @@ type Counters struct {
 type counter struct {
 	key         *Key
 	parts       []part
-	first, last int64 // The times of its samples.
-	anchored    bool  // The level at the start of the hour is known.
-	labels      span  // The identifying ones, unless it was anchored when first seen.
-	carried     bool  // It is no counter, but one increase from the previous hour.
+	first, last int64 // The times of its first and last sample.
+	anchored    bool  // The counter's value at the start of the hour is known.
+	labels      span  // Its identifying labels; not stored if it was anchored when first seen.
+	carried     bool  // It only holds an increase that the previous hour missed; see Carry.
 	order       int
 
 	starts                                 *starts // Nil if unknown.
 	family, shape, name, cgroup, container uint64  // Hashes; zero for a missing label.
-	fromZero                               bool    // Its first sample counts.
+	fromZero                               bool    // It started at zero, so its first sample is an increase.
 }
 
-// A part is samples of one copy.
+// A part holds samples of one copy of a counter.
 type part struct {
 	copy    uint64
 	samples span
@@ -90,7 +90,9 @@ func (c *Counters) Add(s *Series) error {
 	}
 	c.summary.Samples += int64(inHour)
 
-	// With an older sample, a higher one of another copy could lie just before the lead.
+	// A sample before the hour gives the starting value only if it is at least maxSkew into the
+	// lead. Otherwise another copy could have a higher sample just before the lead, which was not
+	// read.
 	anchored := len(between(s.Samples, c.start-leadMillis+maxSkew, c.start)) > 0
 	id, labels := c.identify(s.Labels)
 	one := c.byID[id]
@@ -179,8 +181,9 @@ func (c *Counters) Lacks(ls Labels) bool {
 	return one != nil && one.hasGap(c.start)
 }
 
-// AddEarlier adds the result of a search for earlier samples, which each calls its argument
-// with. Search the most recent period first. Counters that it finds lack nothing afterwards.
+// AddEarlier adds the result of a search for samples before the hour. each must call add for every
+// series in the result. Search the most recent period first: a counter that is found has its
+// starting value, and later searches ignore it.
 func (c *Counters) AddEarlier(each func(add func(*Series) error) error) error {
 	var found []*counter
 	err := each(func(s *Series) error {

@@ -41,13 +41,13 @@ type Row struct {
 
 // A Summary describes the rows of an hour.
 type Summary struct {
-	Series  int   // With samples in the hour.
-	Samples int64 // In the hour.
+	Series  int   // The number of series with samples in the hour.
+	Samples int64 // The number of samples in the hour.
 	Rows    int64
 	Total   decimal.Decimal
 
-	// Uncounted is the most that counters may have counted in addition: first samples that
-	// are not known to start from zero, and values around resets that are not certain.
+	// Uncounted is an upper bound of the usage that was left out because it is uncertain: first
+	// samples that are not known to start from zero, and values around uncertain resets.
 	Uncounted Finding
 
 	// Copies is what was billed for series that look like copies of others.

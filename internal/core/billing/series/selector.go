@@ -90,8 +90,8 @@ func (s Selector) cAdvisor() bool {
 	})
 }
 
-// Narrow returns a selector for few other series than these. It leaves out the labels that
-// not all of them have.
+// Narrow restricts s to the label values of the given series, so that it matches them and few
+// others. A label that some of them lack is not restricted.
 func (s Selector) Narrow(to []Labels) Selector {
 	s.matchers = slices.Clone(s.matchers)
 	for _, l := range to[0] {

@@ -93,7 +93,7 @@ func (t *startTimes) match(ls Labels) *starts {
 	return nil
 }
 
-// A relation groups counters that relabelling could have turned into each other.
+// A relation is the key of a group of counters that may be one counter under different labels.
 type relation struct {
 	name, cgroup   uint64
 	namespace, pod string
@@ -121,8 +121,9 @@ func (one *counter) relatives() []relation {
 	return groups
 }
 
-// judgeFirstSamples sets fromZero for the counters that started so recently that all their
-// samples were read, under any labels, and that no other series can have counted for.
+// judgeFirstSamples sets fromZero for each counter whose first sample can be billed in full. That
+// needs a start so recent that all its samples were read, and no other series that may be the same
+// counter under earlier labels.
 func (c *Counters) judgeFirstSamples() {
 	var recent []*counter
 	members := map[relation][]*counter{}

@@ -24,7 +24,7 @@ type copySample struct {
 type walk struct {
 	*counter
 
-	start int64 // Of the hour.
+	start int64 // The start of the hour.
 
 	epoch            int
 	level            decimal.Decimal // The highest value of the epoch.
@@ -50,7 +50,8 @@ func (w *walk) run(samples []copySample) {
 	}
 }
 
-// step reports whether the sample belongs to the epoch that is current afterwards.
+// step adds one sample, given the previous state of its copy. It returns false if the sample may
+// predate the latest reset, and so does not belong to the current epoch.
 func (w *walk) step(s Sample, own copyState) bool {
 	increase := s.Value.Sub(w.level)
 	switch {
@@ -70,7 +71,7 @@ func (w *walk) step(s Sample, own copyState) bool {
 			w.doubt(s.At, w.level)
 		}
 	case s.At-w.levelAt > maxSkew:
-		w.doubt(s.At, s.Value) // No copy has seen the fall.
+		w.doubt(s.At, s.Value) // The value fell, but no single copy shows a reset.
 		w.begin(s.At)
 	default:
 		w.below = s.Value
@@ -87,7 +88,7 @@ func (w *walk) step(s Sample, own copyState) bool {
 func (w *walk) restarted(at int64) bool {
 	wait := int64(0)
 	if len(w.parts) > 1 {
-		wait = maxSkew // For a copy whose clock is behind to show the fall.
+		wait = maxSkew // Give a copy whose clock is behind time to show the reset.
 	}
 	return w.starts.within(max(w.levelAt-wait, w.epochAt+maxSkew), at-wait)
 }
@@ -121,15 +122,16 @@ func (w *walk) doubt(at int64, amount decimal.Decimal) {
 	}
 }
 
-// A profile is what a counter did in the hour.
+// A profile holds a counter's increases in the hour and its last value, to detect copies.
 type profile struct {
 	family  uint64
 	level   decimal.Decimal
 	minutes [charge.MinutesPerHour]decimal.Decimal
 }
 
-// copied returns the sum of p's increases if it looks like a copy of other, and else zero:
-// both were busy, and they rose by and ended at about the same value.
+// copied returns the sum of p's increases if p looks like a copy of other, and zero otherwise. Two
+// counters look like copies if both rose in many minutes, by about the same total, and ended at
+// about the same value.
 func (p *profile) copied(other *profile) decimal.Decimal {
 	const minBusyMinutes = 10
 	if p.family != other.family {

@@ -29,7 +29,7 @@ type Month struct {
 	Accounts      []Account
 	Subscriptions []Subscription
 
-	// Rest is the part of the cluster's bill that Accounts do not have.
+	// Rest is the part of the cluster's bill that belongs to none of the Accounts.
 	Rest bill.Sums
 }
 
@@ -122,7 +122,8 @@ func (m Month) Limit(n int) (Month, Omitted, error) {
 	return limited, Omitted{Accounts: accountCounts, Subscriptions: subscriptionCounts}, err
 }
 
-// A rank orders items. It has no amount, so that the choice stays the same from hour to hour.
+// A rank is the sort key that decides which items are reported. It ignores amounts, so that the
+// selection stays the same from hour to hour.
 type rank struct {
 	state, own State
 	name       string

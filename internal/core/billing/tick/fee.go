@@ -80,7 +80,7 @@ type Fee struct {
 	grid  grid
 	ended bool
 	snap  int64
-	end   int64 // Of the time that is paid for. It is before snap only if the terms are Exact.
+	end   int64 // The end of the time that is paid for. It is before snap only if the terms are Exact.
 }
 
 // Apply returns the Fee for an active period.

@@ -125,8 +125,9 @@ func (r *replay) cascade(t time.Time) (ended bool) {
 	return ended
 }
 
-// remains counts every activated member that has not ended by t, even one that was activated
-// later. A provider that took over at t may have been replaced and removed since.
+// remains treats every activated member that has not ended by t as active, even one that was
+// activated after t. The provider that took over at t may since have been replaced and removed, so
+// its replacement must count instead.
 func (r *replay) remains(t time.Time) state {
 	return func(i int) bool {
 		m := &r.members[i]

@@ -50,8 +50,8 @@ func Schedule(b pricing.PriceBook, now time.Time) []Warning {
 	return found
 }
 
-// ScheduleEdited warns about an edit that does less than it seems to: of an entry whose
-// time has passed, or of a rate that such an entry overrides.
+// ScheduleEdited warns about an edit that has less effect than it appears to: an edit of a
+// scheduled change whose time has passed, or of a rate that such a change overrides.
 func ScheduleEdited(before, after pricing.PriceBook, now time.Time) []Warning {
 	was := pastChanges(before, now)
 	is := pastChanges(after, now)
