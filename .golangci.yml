@@ -136,7 +136,7 @@ linters:
             - {pkg: github.com/provider-finops/provider-finops/internal/core/catalog, desc: "This package does not depend on the catalog."}
             - {pkg: github.com/provider-finops/provider-finops/internal/clients/oci, desc: "This package does not depend on the catalog."}
         billing-queries:
-          files: ["**/internal/billing/{report,explain,export,fleet,statements,whatif}/**", "!$test"]
+          files: ["**/internal/billing/{store,month,report,explain,export,fleet,statements,whatif}/**", "!$test"]
           deny:
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/jobs, desc: "Do not import a higher layer."}
             - {pkg: github.com/provider-finops/provider-finops/internal/billing/inspect, desc: "Do not import a higher layer."}
@@ -245,6 +245,8 @@ linters:
           msg: "Wait on a condition or step a clock."
         - pattern: ^retry\.(RetryOnConflict|OnError)$
           msg: "It reports a timeout as success; use kube.RetryOnConflict."
+        - pattern: ^settlement\.Settle$
+          msg: "Only package billing/month settles, so that all commands use the same inputs."
         - pattern: ^(fmt\.Print.*|print|println)$
           msg: "Write to an injected writer or logger."
     gocognit:
@@ -277,6 +279,9 @@ linters:
     generated: strict
     rules:
       - path: (^|/)(cmd|internal/cli|test/mutation)/
+        linters: [forbidigo]
+      - path: internal/(billing/month|core/billing/settlement)/
+        text: Only package billing/month settles
         linters: [forbidigo]
       - path: (^|/)cluster/
         linters: [forbidigo, noctx, gosec]

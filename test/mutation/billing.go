@@ -71,8 +71,8 @@ func billingMutants() []mutant {
 		{
 			name: "fees continue after deactivation",
 			file: tickDir + "/fee.go",
-			old:  "from, to = min(from, f.snap), min(to, f.snap)",
-			new:  "from = min(from, f.snap)",
+			old:  "to = min(to, f.snap)",
+			new:  "",
 			pkg:  tickDir,
 		},
 		{

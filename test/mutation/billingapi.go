@@ -5,7 +5,7 @@ func billingAPIMutants() []mutant {
 	return []mutant{
 		{
 			name: "a new namespace without Subscriptions sees its predecessor's bill",
-			file: "internal/billing/report/store.go",
+			file: "internal/billing/store/store.go",
 			old:  "return snapshot, err",
 			new:  "snapshot.owned = append([]string(nil), snapshot.owned...)\n\treturn snapshot, err",
 			pkg:  "internal/billing/api",

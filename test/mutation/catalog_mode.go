@@ -7,8 +7,8 @@ func catalogModeMutants() []mutant {
 		{
 			name: "the catalog runs beside another server of its API group",
 			file: "internal/controller/catalog/apiservice.go",
-			old:  "case service != nil:",
-			new:  `case service != nil && service.Name == "":`,
+			old:  "; service != nil {",
+			new:  `; service != nil && service.Name == "" {`,
 			pkg:  "internal/cli/provider",
 			run:  "TestCatalogMode",
 		},

@@ -210,8 +210,8 @@ func controllerMutants() []mutant {
 		{
 			name: "two concurrent claims of a cluster ID both succeed",
 			file: postgresDir + "/clusters.go",
-			old:  "err == nil {\n\t\t\tholder, err = clusterHolder(ctx, db, o.ClusterID)\n",
-			new:  "err == nil {\n\t\t\tholder = o.Identity\n",
+			old:  "holder, err = clusterHolder(ctx, db, o.ClusterID)",
+			new:  "holder, err = o.Identity, nil",
 			pkg:  postgresDir,
 			run:  "TestClaimCluster",
 		},

@@ -14,8 +14,8 @@ func lifecycleMutants() []mutant {
 		{
 			name: "the Orphan policy is ignored",
 			file: gateDir + "/gates.go",
-			old:  "return policy == Orphan, err",
-			new:  "return policy == Orphan && false, err",
+			old:  "return policy == Orphan, nil",
+			new:  "return policy == Orphan && false, nil",
 			pkg:  gateDir,
 		},
 		{
@@ -42,8 +42,8 @@ func lifecycleMutants() []mutant {
 		{
 			name: "deactivation may precede activation",
 			file: gateDir + "/clock.go",
-			old:  "latest(now, s.ActivatedAt, ",
-			new:  "latest(now, ",
+			old:  "notBefore(now, s.ActivatedAt, ",
+			new:  "notBefore(now, ",
 			pkg:  gateDir,
 		},
 		{
@@ -105,8 +105,8 @@ func lifecycleMutants() []mutant {
 		{
 			name: "activation may precede creation",
 			file: gateDir + "/clock.go",
-			old:  "latest(now, s.Bounds.CreatedAt)",
-			new:  "latest(now)",
+			old:  "notBefore(now, s.Bounds.CreatedAt)",
+			new:  "notBefore(now)",
 			pkg:  subscriptionDir,
 			run:  "TestSlowClock",
 		},

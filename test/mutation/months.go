@@ -14,7 +14,7 @@ func monthMutants() []mutant {
 		},
 		{
 			name: "a closed month is not settled again after late idle cost",
-			file: "internal/billing/report/sql/changed_months.sql",
+			file: "internal/billing/month/sql/changed_months.sql",
 			old:  "i.amount_micros IS NOT NULL",
 			new:  "false",
 			pkg:  pkg,

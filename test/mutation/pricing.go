@@ -37,7 +37,7 @@ func pricingMutants() []mutant {
 		},
 		{
 			name: "hours after the cut-off get an idle share",
-			file: "internal/core/billing/settlement/month.go",
+			file: "internal/core/billing/settlement/idle.go",
 			old:  "c.Start.After(s.Through[c.UID])",
 			new:  "s.Through[c.UID].IsZero()",
 			pkg:  statements,
@@ -54,8 +54,8 @@ func pricingMutants() []mutant {
 		{
 			name: "tenants see the cluster's idle cost",
 			file: "internal/billing/explain/explain.go",
-			old:  "p := s.Pool; scope.All()",
-			new:  "p := s.Pool; scope.Contains(\"a\")",
+			old:  "scope.All() {\n\t\t\tp := s.Pool",
+			new:  "scope.Contains(\"a\") {\n\t\t\tp := s.Pool",
 			pkg:  "internal/cli/billing",
 			run:  "TestIdleSharesInEveryReport",
 		},

@@ -15,7 +15,7 @@ func statementMutants() []mutant {
 		},
 		{
 			name: "the cut-off hour is billed again on the next statement",
-			file: "internal/billing/report/sql/late_hours.sql",
+			file: "internal/billing/store/sql/late_hours.sql",
 			old:  "billed.cutoff + interval '1 hour'",
 			new:  "billed.cutoff",
 			pkg:  dir,

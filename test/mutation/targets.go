@@ -39,7 +39,7 @@ func targetMutants() []mutant {
 		{
 			name: "the RenderTask of a published artifact is deleted",
 			file: targetDir + "/cleanup.go",
-			old:  "return artifacts[repository+task.Status.Artifact.Digest]",
+			old:  "return artifacts[artifactKey{repository, task.Status.Artifact.Digest}]",
 			new:  "return false",
 			pkg:  targetDir,
 			run:  "TestLifecycle",

@@ -120,7 +120,7 @@ func readCompleteness(ctx context.Context, db postgres.DB, q CompletenessQuery) 
 	if c.progress, err = postgres.ReadCollectorProgress(ctx, db, scope); err != nil {
 		return nil, err
 	}
-	c.Now = latest(q.Now, latest(c.progress.CollectedAt, c.progress.ChargedAt))
+	c.Now = hour.Later(q.Now, hour.Later(c.progress.CollectedAt, c.progress.ChargedAt))
 	if c.subscriptions, err = loadCoverage(ctx, db, q.ClusterID, c.Request.UID, c.hours, q.KnownFees); err != nil {
 		return nil, err
 	}
@@ -173,5 +173,5 @@ func (c *completeness) due(lastRun time.Time, inputLag time.Duration) time.Time 
 	if c.RequireFinal && !c.Request.To.IsZero() {
 		return c.hours.End
 	}
-	return hour.Of(latest(lastRun, c.Now.Add(-longestInterval)).Add(-c.Grace - inputLag))
+	return hour.Of(hour.Later(lastRun, c.Now.Add(-longestInterval)).Add(-c.Grace - inputLag))
 }

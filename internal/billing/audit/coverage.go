@@ -108,7 +108,7 @@ func (c *completeness) checkCharges(s coverage) {
 	}
 	retainedFrom, _ = charge.Month.Span(retainedFrom)
 	if hasFee, _ := s.fee(billable.First); hasFee {
-		c.report(finding(ChargesMissing), between(latest(billable.First, retainedFrom), earliest(billable.End, s.finalEnd())).minus(s.FinalFees))
+		c.report(finding(ChargesMissing), between(hour.Later(billable.First, retainedFrom), hour.Earlier(billable.End, s.finalEnd())).minus(s.FinalFees))
 	}
 
 	due := c.due(c.progress.ChargedAt, 0)
@@ -118,7 +118,7 @@ func (c *completeness) checkCharges(s coverage) {
 	case gone && s.DeactivatedAt != nil:
 		due = endOfTime
 	case gone:
-		due = latest(due, hour.Of(latest(c.Now, s.finalEnd())).Add(hour.Length))
+		due = hour.Later(due, hour.Of(hour.Later(c.Now, s.finalEnd())).Add(hour.Length))
 	case s.calculator.Metered() || len(s.calculator.Custom()) > 0 && s.calculator.Uses(charge.MeterProgress{}):
 		// Usage charges also wait for the usage collector, which may run only daily.
 		due = c.due(c.progress.ChargedAt, longestInterval)
@@ -128,7 +128,7 @@ func (c *completeness) checkCharges(s coverage) {
 		outstanding = outstanding.intersect(between(retainedFrom, endOfTime))
 	}
 	c.report(finding(Unsettled), outstanding)
-	c.report(finding(StaleCharges), hourSet(s.Provisional).before(latest(due, s.finalEnd())))
+	c.report(finding(StaleCharges), hourSet(s.Provisional).before(hour.Later(due, s.finalEnd())))
 }
 
 // checkOverlaps reports the hours in which s and a later record of the same name
@@ -138,7 +138,7 @@ func (c *completeness) checkOverlaps(s coverage, following []coverage) {
 		if other.Name != s.Name || !other.ActivatedAt.Before(s.activeEnd()) {
 			return
 		}
-		end := earliest(earliest(s.activeEnd(), s.finalEnd()), earliest(other.activeEnd(), other.finalEnd()))
+		end := hour.Earlier(hour.Earlier(s.activeEnd(), s.finalEnd()), hour.Earlier(other.activeEnd(), other.finalEnd()))
 		billed := s.calculator.SourceCount() > 0 && other.calculator.SourceCount() > 0
 		if billed && other.ActivatedAt.Before(end) && (c.selects(s.UID) || c.selects(other.UID)) {
 			c.report(Finding{Kind: Overlap, UID: s.UID, Name: s.Name, OtherUID: other.UID}, between(hour.Of(other.ActivatedAt), ceilHour(end)))

@@ -136,16 +136,16 @@ func (e explainer) addDeclarations(ctx context.Context, u *CustomSteps, sub post
 	history := declarations[sub.UID]
 	active := activePeriod(sub)
 	for i, d := range history {
-		start := latest(row.Window, active.ActivatedAt)
+		start := hour.Later(row.Window, active.ActivatedAt)
 		end := row.Window.Add(hour.Length)
 		if i > 0 {
-			start = latest(start, d.From)
+			start = hour.Later(start, d.From)
 		}
 		if i+1 < len(history) {
-			end = earliest(end, history[i+1].From)
+			end = hour.Earlier(end, history[i+1].From)
 		}
 		if active.Ended() {
-			end = earliest(end, active.DeactivatedAt)
+			end = hour.Earlier(end, active.DeactivatedAt)
 		}
 		span := tick.ActivePeriod{ActivatedAt: start.Truncate(time.Second), DeactivatedAt: end.Truncate(time.Second)}
 		if quantity := charge.Declared(history[i:i+1], span, row.Window)[row.Source]; quantity != nil {

@@ -27,7 +27,7 @@ func union(ranges []postgres.Hours) hourSet {
 	var set hourSet
 	for _, r := range ranges {
 		if last := len(set) - 1; last >= 0 && !r.First.After(set[last].End) {
-			set[last].End = latest(set[last].End, r.End)
+			set[last].End = hour.Later(set[last].End, r.End)
 		} else {
 			set = append(set, r)
 		}
@@ -39,8 +39,8 @@ func (s hourSet) minus(other hourSet) hourSet {
 	rest := make(hourSet, 0, len(s))
 	for _, r := range s {
 		for _, cut := range other {
-			rest = append(rest, between(r.First, earliest(r.End, cut.First))...)
-			r.First = latest(r.First, cut.End)
+			rest = append(rest, between(r.First, hour.Earlier(r.End, cut.First))...)
+			r.First = hour.Later(r.First, cut.End)
 		}
 		rest = append(rest, between(r.First, r.End)...)
 	}

@@ -64,7 +64,7 @@ func (c *completeness) meterPayers() map[meter.Name][]*coverage {
 func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, paid hourSet, created time.Time) {
 	var lastRun, lastHour time.Time
 	for _, e := range entries {
-		lastRun = latest(lastRun, e.UpdatedAt)
+		lastRun = hour.Later(lastRun, e.UpdatedAt)
 		lastHour = e.Hour
 	}
 	due := c.due(lastRun, 0)
@@ -80,7 +80,7 @@ func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, 
 			lastError[known[i].End.Unix()] = e.LastError
 		}
 	}
-	byKind[MeterNotCollected] = between(created, latest(due, lastHour)).minus(union(known))
+	byKind[MeterNotCollected] = between(created, hour.Later(due, lastHour)).minus(union(known))
 	if m.Kind == meter.Declared { // The charge run writes its hours, so a delay shows as Unsettled.
 		delete(byKind, MeterNotCollected)
 		delete(byKind, MeterStale)

@@ -18,9 +18,9 @@ func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubsc
 	if sub.ActivatedAt == nil || q.Source == meter.Subscription {
 		return nil, nil
 	}
-	hours := postgres.Hours{First: latest(q.Period.Start, hour.Of(*sub.ActivatedAt)), End: q.Period.End}
+	hours := postgres.Hours{First: hour.Later(q.Period.Start, hour.Of(*sub.ActivatedAt)), End: q.Period.End}
 	if sub.DeactivatedAt != nil {
-		hours.End = earliest(hours.End, *sub.DeactivatedAt)
+		hours.End = hour.Earlier(hours.End, *sub.DeactivatedAt)
 	}
 	pending, err := e.sourcesDuring(ctx, sub.UID, hours)
 	if err != nil {
@@ -29,7 +29,7 @@ func (e explainer) unmatchedSources(ctx context.Context, sub postgres.NamedSubsc
 
 	collected := false
 	for first := hours.First; first.Before(hours.End) && len(pending) > 0; first = first.Add(batchHours * hour.Length) {
-		batch := postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}
+		batch := postgres.Hours{First: first, End: hour.Earlier(first.Add(batchHours*hour.Length), hours.End)}
 		for w, err := range postgres.Workloads(ctx, e.db, e.Scope, batch) {
 			if err != nil {
 				return nil, err
@@ -71,7 +71,7 @@ func (e explainer) matchSeries(ctx context.Context, hours postgres.Hours, pendin
 		return false, nil
 	}
 	for q.First.Before(hours.End) && len(pending) > 0 {
-		q.End = earliest(q.First.Add(batchHours*hour.Length), hours.End)
+		q.End = hour.Earlier(q.First.Add(batchHours*hour.Length), hours.End)
 		err := postgres.EachSeries(ctx, e.db, q, namespacesOf(slices.Collect(maps.Values(pending))), func(series *charge.Series) error {
 			maps.DeleteFunc(pending, func(_ string, s charge.Source) bool { return series.SelectedBy([]charge.Source{s}) })
 			return nil

@@ -168,7 +168,7 @@ func (v *verification) batches(ctx context.Context, uid string, hours postgres.H
 		if first.IsZero() || !first.Before(hours.End) {
 			return nil
 		}
-		if err := v.batch(ctx, uid, postgres.Hours{First: first, End: earliest(first.Add(batchHours*hour.Length), hours.End)}); err != nil {
+		if err := v.batch(ctx, uid, postgres.Hours{First: first, End: hour.Earlier(first.Add(batchHours*hour.Length), hours.End)}); err != nil {
 			return err
 		}
 	}
@@ -281,7 +281,7 @@ func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hou
 
 	for _, t := range v.spans {
 		windows := t.windows(hours)
-		for window := latest(t.first, hours.First); window.Before(earliest(t.end, hours.End)); window = window.Add(hour.Length) {
+		for window := hour.Later(t.first, hours.First); window.Before(hour.Earlier(t.end, hours.End)); window = window.Add(hour.Length) {
 			if err := v.checkHour(ctx, t, window, windows, usage, stored.take(t.uid, window)); err != nil {
 				return err
 			}
@@ -291,18 +291,4 @@ func (v *verification) batch(ctx context.Context, uid string, hours postgres.Hou
 		}
 	}
 	return cmp.Or(usage.Err(), v.custom.usage.Err(), stored.err)
-}
-
-func latest(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
-func earliest(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return a
-	}
-	return b
 }

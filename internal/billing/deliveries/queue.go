@@ -32,8 +32,8 @@ func (s Store) Start(ctx context.Context, uid string, first, lastClosed bill.Mon
 
 // Queue adds the deliveries of the months that were closed since the last call, by anyone, and
 // returns the starts of those months. They have no destinations until [Store.Route].
-func (s Store) Queue(ctx context.Context, channels []string) ([]time.Time, error) {
-	return postgres.All[time.Time](ctx, s.DB, s.query("queue the deliveries", sqlFile("queue"), pgx.NamedArgs{"channels": channels}))
+func (s Store) Queue(ctx context.Context, channels []string) ([]bill.Month, error) {
+	return postgres.All[bill.Month](ctx, s.DB, s.query("queue the deliveries", sqlFile("queue"), pgx.NamedArgs{"channels": channels}))
 }
 
 // Route applies [delivery.Route] to the items of a channel that have an open delivery.

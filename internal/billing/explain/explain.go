@@ -177,7 +177,8 @@ func idleSharesOf(booked []postgres.BookedShare, scope store.Scope) []IdleShare 
 	shares := make([]IdleShare, len(booked))
 	for i, s := range booked {
 		shares[i] = IdleShare{Meter: string(s.Meter), Quantity: charge.FormatQuantity(s.Units), Currency: s.Currency, Amount: bill.Micros(s.Amount)}
-		if p := s.Pool; scope.All() {
+		if scope.All() {
+			p := s.Pool
 			shares[i].Cluster = &ClusterIdle{Idle: bill.Micros(p.Idle), Measured: charge.FormatQuantity(p.Measured), Billed: charge.FormatQuantity(p.Billed)}
 		}
 	}

@@ -94,7 +94,8 @@ func (s *selection) selectMembers(months []adjustedMonth) {
 	b.uids = slices.AppendSeq([]string{}, maps.Keys(members))
 	s.hours = statements.Hours{}
 	for i, uid := range all.UIDs {
-		if h := &s.hours; members[uid] {
+		if members[uid] {
+			h := &s.hours
 			h.UIDs = append(h.UIDs, uid)
 			h.First = append(h.First, all.First[i])
 			h.Last = append(h.Last, all.Last[i])

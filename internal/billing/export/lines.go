@@ -122,7 +122,8 @@ func (s *selection) roundings(r *resource) (entries []focus.Entry) {
 		return cmp.Or(cmp.Compare(a.Serial, b.Serial), cmp.Compare(a.Position, b.Position))
 	})
 	for _, l := range r.lines {
-		if a := s.accounts[l.Serial]; l.Rounded != l.Exact {
+		if l.Rounded != l.Exact {
+			a := s.accounts[l.Serial]
 			entries = append(entries, focus.Entry{
 				Subscription: r.version(l.Version), Account: s.billing.byUID[a.uid], Start: l.Period, End: focus.Month.End(l.Period),
 				Currency: a.currency, Amount: l.Rounded - l.Exact, Statement: s.numbers[a], Line: l.Position,

@@ -81,7 +81,8 @@ func (e *parquetEncoder) encode(row *focus.Row) error {
 		e.lastRow[i] = value.Level(0, 1, i)
 	}
 	e.batch[e.pending] = append(e.batch[e.pending][:0], e.lastRow...)
-	if e.pending++; e.pending < batchRows {
+	e.pending++
+	if e.pending < batchRows {
 		return nil
 	}
 	return e.flush()

@@ -230,7 +230,8 @@ func (r *row) applies() (hasCost, hasIdle bool) {
 		if ofCustomer(key) {
 			hasCost = hasCost && value != idleCapacity
 			hasIdle = hasIdle && value == idleCapacity
-		} else if name := meter.Name(value); key == bill.ByMeter {
+		} else if key == bill.ByMeter {
+			name := meter.Name(value)
 			hasCost = hasCost && (slices.Contains(cost.Kinds(), name) || slices.Contains(slices.Collect(maps.Values(kindLabels)), value))
 			hasIdle = hasIdle && meter.Lookup(name).Requestable
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -84,7 +85,7 @@ func detailCells(s *statement.Statement, l *statement.Line) []string {
 		end := l.Prices[0].To
 		for _, p := range l.Prices {
 			sum = sum.Add(p.Quantity)
-			end = latest(end, p.To)
+			end = hour.Later(end, p.To)
 		}
 		from = l.Prices[0].From.Format(time.RFC3339)
 		to = end.Format(time.RFC3339)

@@ -150,8 +150,8 @@ func addPrice(prices []statement.Price, c *chargeSum) []statement.Price {
 		return append(prices, added)
 	}
 	p := &prices[i]
-	p.From = earliest(p.From, added.From)
-	p.To = latest(p.To, added.To)
+	p.From = hour.Earlier(p.From, added.From)
+	p.To = hour.Later(p.To, added.To)
 	p.Quantity = p.Quantity.Add(added.Quantity)
 	p.Exact += added.Exact
 	return prices
@@ -162,9 +162,6 @@ func comparePrices(a, b statement.Price) int {
 	unknown := decimal.FromInt(-1)
 	return cmp.Or(a.UnitPrice, &unknown).Cmp(*cmp.Or(b.UnitPrice, &unknown))
 }
-
-func earliest(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}, time.Time.Compare) }
-func latest(a, b time.Time) time.Time   { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
 // readFees omits a fee that is invalid, because it is not charged.
 func readFees(ctx context.Context, snap *store.Snapshot) (map[string]fee, error) {
@@ -234,7 +231,7 @@ func (list priceList) details(currency string, l *statement.Line) statement.Line
 func (f fee) endingBefore(end time.Time) statement.Ending {
 	at := f.DeactivatedAt.Truncate(time.Second).UTC()
 	schedule := f.Apply(f.ActivePeriod)
-	if !f.Ended() || !at.Before(earliest(end, schedule.PaidUntil())) {
+	if !f.Ended() || !at.Before(hour.Earlier(end, schedule.PaidUntil())) {
 		return statement.Ending{}
 	}
 	return statement.Ending{At: at, MinimumTerm: f.BillMinPeriods && !schedule.MinPeriodsPassed(at)}
@@ -258,7 +255,7 @@ func (f fee) paidFor(from, to time.Time) (start, end time.Time) {
 		start = schedule.Boundary(before)
 	}
 	if f.Ended() {
-		end = earliest(end, schedule.PaidUntil())
+		end = hour.Earlier(end, schedule.PaidUntil())
 	}
 	if through == before || !start.Before(end) { // The charges do not follow from the recorded terms.
 		return from, to

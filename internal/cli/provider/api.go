@@ -32,10 +32,12 @@ func (a *apiFlags) bind(set *flag.FlagSet) {
 
 // options validates the flags and variables. The error lists every invalid one.
 func (a *apiFlags) options(getenv func(string) string) (o apiserver.Options, err error) {
-	if o.Database, err = audit.FromEnvironment(getenv); err == nil {
-		err = o.Database.Database.Validate()
+	var errs []error
+	if o.Database, err = audit.FromEnvironment(getenv); err != nil {
+		errs = append(errs, err)
+	} else {
+		errs = append(errs, o.Database.Database.Validate())
 	}
-	errs := []error{err}
 	if _, _, err := splitAddress(a.address); err != nil {
 		errs = append(errs, fmt.Errorf("--api-bind-address must be an address such as :9444: %w", err))
 	}

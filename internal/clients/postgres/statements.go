@@ -45,7 +45,8 @@ func LockBilling(ctx context.Context, tx pgx.Tx, second DB, clusterID string) er
 
 // A Closing is what closing a month stores.
 type Closing struct {
-	Month, ClosedAt         time.Time
+	Month                   bill.Month
+	ClosedAt                time.Time
 	Issuer, AssumedCurrency string
 	Grace                   time.Duration
 	Allowed                 []string
@@ -74,7 +75,7 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	var headers, lines, cutoffs [][]any
 	for _, s := range c.Statements {
 		headers = append(headers, []any{
-			clusterID, s.Serial, string(s.Number), c.Month, s.Namespace, binaryUID(s.NamespaceUID), s.Currency, int64(s.Exact), int64(s.Rounded), s.Digits,
+			clusterID, s.Serial, string(s.Number), c.Month.Start(), s.Namespace, binaryUID(s.NamespaceUID), s.Currency, int64(s.Exact), int64(s.Rounded), s.Digits,
 			nullable(s.AccountName), binaryUID(s.AccountUID), s.BillTo, unlessZero(s.Details),
 		})
 		for _, l := range s.Lines {
@@ -85,10 +86,10 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 		}
 	}
 	for _, b := range c.Cutoffs {
-		cutoffs = append(cutoffs, []any{clusterID, c.Month, binaryUID(b.UID), binaryUID(b.NamespaceUID), b.FirstHour, b.LastHour})
+		cutoffs = append(cutoffs, []any{clusterID, c.Month.Start(), binaryUID(b.UID), binaryUID(b.NamespaceUID), b.FirstHour, b.LastHour})
 	}
 	period := []any{
-		clusterID, c.Month, c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
+		clusterID, c.Month.Start(), c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
 		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing, c.IdleAwaited, c.Settlements, c.Contracts,
 		unlessZero(c.IssuerDetails), nullable(c.NumberPrefix),
 	}

@@ -94,7 +94,8 @@ func (l *limiter) join(of limit) (slots *semaphore.Weighted, full bool) {
 func (l *limiter) leave(of limit) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.queues[of.key].members--; l.queues[of.key].members == 0 {
+	l.queues[of.key].members--
+	if l.queues[of.key].members == 0 {
 		delete(l.queues, of.key)
 	}
 }

@@ -82,9 +82,8 @@ func (r *run) warnings(ctx context.Context, month bill.Month) (counts map[string
 }
 
 // announce emits the events of months that were closed.
-func (r *run) announce(ctx context.Context, months []time.Time) error {
-	for _, start := range months {
-		month := bill.MonthOf(start)
+func (r *run) announce(ctx context.Context, months []bill.Month) error {
+	for _, month := range months {
 		r.emit(ctx, execution.Normal(ReasonMonthClosed, month.String()+" is closed"))
 		_, lines, err := r.warnings(ctx, month)
 		if err != nil {

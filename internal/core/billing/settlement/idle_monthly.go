@@ -17,12 +17,14 @@ type meterKey struct {
 func byMeter(lines []Line) map[meterKey]map[string]money.Micros {
 	all := map[meterKey]map[string]money.Micros{}
 	for _, l := range lines {
-		if key := (meterKey{l.UID, l.Meter}); l.Amount != 0 {
-			if all[key] == nil {
-				all[key] = map[string]money.Micros{}
-			}
-			all[key][l.Currency] = l.Amount
+		if l.Amount == 0 {
+			continue
 		}
+		key := meterKey{l.UID, l.Meter}
+		if all[key] == nil {
+			all[key] = map[string]money.Micros{}
+		}
+		all[key][l.Currency] = l.Amount
 	}
 	return all
 }
