@@ -11,24 +11,75 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
-// OpenMonths returns the open months before end that have something to bill, oldest first:
-// charges, adjustments or an account's minimum. They must be closed before end is.
-func (l *Loader) OpenMonths(ctx context.Context, end bill.Month) ([]bill.Month, error) {
-	return l.openMonths(ctx, l.closes.FirstOpen(), end, end)
-}
-
-// openMonths is OpenMonths from the open month first on. It counts minimums only before minimumsEnd.
-func (l *Loader) openMonths(ctx context.Context, first, end, minimumsEnd bill.Month) ([]bill.Month, error) {
+// openMonths returns the months from the open month first to before end that have charges or
+// adjustments, and those before minimumsEnd in which an account owes its minimum. The value is
+// false for a month that has nothing but zero fees without a currency.
+func (l *Loader) openMonths(ctx context.Context, first, end, minimumsEnd bill.Month) (map[bill.Month]bool, error) {
+	type row struct {
+		Month      bill.Month
+		HasAmounts bool
+	}
 	s := l.snapshot
-	months, err := postgres.All[bill.Month](ctx, s.Tx, s.Query("the open months", sqlFile("open_months"), pgx.NamedArgs{"from": first.Start(), "to": end.Start()}))
+	hasAmounts := map[bill.Month]bool{}
+	q := s.Query("the open months", sqlFile("open_months"), pgx.NamedArgs{"from": first.Start(), "to": end.Start()})
+	err := postgres.Each(ctx, s.Tx, q, func(r *row) error {
+		hasAmounts[r.Month] = hasAmounts[r.Month] || r.HasAmounts
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	months = append(months, contract.MinimumMonths(l.accounts, first, minimumsEnd)...)
-	slices.Sort(months)
-	return slices.Compact(months), nil
+	for _, month := range contract.MinimumMonths(l.accounts, first, minimumsEnd) {
+		hasAmounts[month] = true
+	}
+	return hasAmounts, nil
+}
+
+// DueBefore returns the open months before a month that have something to bill, oldest first.
+// They must be closed first.
+func (l *Loader) DueBefore(ctx context.Context, end bill.Month) (due []bill.Month, _ error) {
+	hasAmounts, err := l.openMonths(ctx, l.closes.FirstOpen(), end, end)
+	if err != nil {
+		return nil, err
+	}
+	for _, month := range slices.Sorted(maps.Keys(hasAmounts)) {
+		isDue := hasAmounts[month]
+		if !isDue {
+			if isDue, err = l.hasShortfall(ctx, month); err != nil {
+				return nil, err
+			}
+		}
+		if isDue {
+			due = append(due, month)
+		}
+	}
+	return due, nil
+}
+
+// hasShortfall reports whether closing a month would bill a shortfall. Even a zero fee makes the
+// minimum of an account due that did not exist at the end of the month.
+func (l *Loader) hasShortfall(ctx context.Context, month bill.Month) (bool, error) {
+	hasMinimum := func(a contract.Account) bool { return a.Minimum != nil && a.Minimum.Contains(month) }
+	if !slices.ContainsFunc(l.accounts, hasMinimum) {
+		return false, nil
+	}
+	// With l, the month's conflicts would block the close of a later one.
+	cluster, err := NewLoader(ctx, l.snapshot.Cluster(), Options{})
+	if err != nil {
+		return false, err
+	}
+	m, err := cluster.load(ctx, request{month: month, contract: true}, view{})
+	if err != nil {
+		return false, err
+	}
+	result, err := settlement.Settle(nil, m)
+	if err != nil {
+		return false, err
+	}
+	return len(ofKind(result.Lines, bill.KindShortfall)) > 0, nil
 }
 
 // A ChangedMonth is a closed month that the next close settles again, because it has late

@@ -158,9 +158,13 @@ func (l *Loader) recordedRequests(ctx context.Context, billed []settlement.Line)
 		if err != nil {
 			return nil, err
 		}
-		if !dropped {
-			requests = append(requests, *byMonth[month])
+		if dropped {
+			continue
 		}
+		// The contracts are checked against the booked idle shares, so that a wrong idle record
+		// does not also show as a wrong discount.
+		r := byMonth[month]
+		requests = append(requests, request{month: month, idle: r.idle, idleRecord: r.idleRecord}, request{month: month, contract: r.contract})
 	}
 	return requests, nil
 }

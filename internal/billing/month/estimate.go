@@ -2,6 +2,7 @@ package month
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -43,10 +44,11 @@ func (l *Loader) monthsToEstimate(ctx context.Context, span Span) ([]bill.Month,
 	}
 
 	lastBegun := min(span.Last, bill.MonthOf(span.Now))
-	months, err := l.openMonths(ctx, first, span.Last.Next(), lastBegun.Next())
+	open, err := l.openMonths(ctx, first, span.Last.Next(), lastBegun.Next())
 	if err != nil {
 		return nil, err
 	}
+	months := slices.Collect(maps.Keys(open))      // A zero fee counts, because more of it can accrue.
 	if first == firstOpen && !firstOpen.IsZero() { // It bills the changes of closed months.
 		months = append(months, firstOpen)
 	}

@@ -69,7 +69,7 @@ func LateHours(ctx context.Context, snap *store.Snapshot, period bill.Month) (Ho
 	if loader.Closes().Closed(period) {
 		return Hours{}, nil
 	}
-	earlier, err := loader.OpenMonths(ctx, period)
+	earlier, err := loader.DueBefore(ctx, period)
 	if err != nil {
 		return Hours{}, err
 	}

@@ -31,7 +31,7 @@ func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q
 		return nil, err
 	}
 	d := &draft{CloseRequest: q.withDefaults(history, snap.ClusterID), directory: directory, warnings: []bill.Blocker{}}
-	earlier, err := d.loader.OpenMonths(ctx, q.Month)
+	earlier, err := d.loader.DueBefore(ctx, q.Month)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 // issue numbers the statements in place, continuing after lastSerial, and stores the draft.
 func (d *draft) issue(ctx context.Context, snap *store.Snapshot, lastSerial int64) error {
 	c := postgres.Closing{
-		Month: d.Month.Start(), ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
+		Month: d.Month, ClosedAt: d.Now.UTC().Truncate(time.Second), Issuer: d.Issuer, AssumedCurrency: d.AssumeCurrency,
 		Grace: d.Grace, Allowed: d.Allow, Waived: d.warnings, Statements: d.statements,
 		IdleAwaited: d.idle.awaited, Settlements: d.idle.records, Contracts: d.contracted.records,
 		IssuerDetails: d.IssuerDetails, NumberPrefix: d.NumberPrefix,
