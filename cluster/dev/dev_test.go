@@ -31,11 +31,11 @@ func TestConformanceRebuildOnChange(t *testing.T) {
 	attached("kubectl get crd costjobs.finops.stakater.com")
 
 	// Add a log line that identifies the new binary.
-	write(t, root, "cmd/provider/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"new build marker\\n\") }\n")
+	write(t, root, "cmd/provider-finops/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"new build marker\\n\") }\n")
 	output.wait(t, "controller rebuilt and restarted", ended)
 	attached(`grep -q "new build marker" "$LOGS"`)
 
-	write(t, root, "cmd/provider/zz.go", "package main\n\nbroken\n")
+	write(t, root, "cmd/provider-finops/zz.go", "package main\n\nbroken\n")
 	output.wait(t, "waiting for the next change", ended)
 	attached("kubectl apply -f examples/quickstart") // The previous build still serves the webhooks.
 	attached("kubectl wait --for=condition=Active subscriptions.finops.stakater.com --all -n acme --timeout=240s")

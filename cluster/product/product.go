@@ -9,9 +9,7 @@ package product
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -72,26 +70,6 @@ type Product struct {
 // New returns a Product that writes its logs into the directory.
 func New(logs string) *Product {
 	return &Product{Logs: logs, Namespace: Namespace, Account: account, supervisor: newSupervisor()}
-}
-
-// Build compiles the provider and returns its path in dir. The file is a hard link
-// to a shared build output, so an unchanged binary is not relinked and later
-// builds do not replace it.
-func Build(ctx context.Context, root, dir string, progress io.Writer) (string, error) {
-	began := time.Now()
-	shared := filepath.Join(root, "_output", "test", "provider-finops")
-	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-o", shared, "./cmd/provider")
-	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root, "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("cannot build provider-finops: %w\n%s", err, out)
-	}
-	binary := filepath.Join(dir, filepath.Base(shared))
-	if err := os.Link(shared, binary); err != nil {
-		return "", fmt.Errorf("cannot link the binary: %w", err)
-	}
-	_, _ = fmt.Fprintf(progress, "provider-finops built after %s\n", time.Since(began).Round(100*time.Millisecond))
-	return binary, nil
 }
 
 // Now returns the simulated time.

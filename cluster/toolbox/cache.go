@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/filelock"
 )
 
 // cacheEntry returns the named directory of the cache, calling fill if it is
@@ -20,7 +22,7 @@ func cacheEntry(ctx context.Context, name string, progress io.Writer, fill func(
 	if exists(box.Dir) {
 		return box, nil
 	}
-	unlock, err := lock(ctx, box.Dir+".lock", progress)
+	unlock, err := filelock.Lock(ctx, box.Dir+".lock", progress)
 	if err != nil {
 		return Toolbox{}, err
 	}

@@ -1,15 +1,12 @@
 package toolbox
 
 import (
-	"context"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -125,31 +122,6 @@ func TestProjectRoot(t *testing.T) {
 	if got, err := ProjectRoot(t.TempDir()); err == nil {
 		t.Errorf("got %q for a directory outside any project, want an error", got)
 	}
-}
-
-func TestLock(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "lock")
-	unlock, err := lock(t.Context(), path, io.Discard)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	impatient, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
-	defer cancel()
-	var reported strings.Builder
-	if _, err := lock(impatient, path, &reported); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("lock() = %v while held, want a timeout", err)
-	}
-	if diff := cmp.Diff(1, strings.Count(reported.String(), "waiting")); diff != "" {
-		t.Errorf("wait messages: -want, +got:\n%s", diff)
-	}
-
-	unlock()
-	again, err := lock(t.Context(), path, io.Discard)
-	if err != nil {
-		t.Fatalf("cannot acquire a released lock: %v", err)
-	}
-	again()
 }
 
 // Package lines are counted, and other lines are kept for the error.

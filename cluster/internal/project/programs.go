@@ -8,9 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
-
-	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
 // File names of the project's programs.
@@ -108,27 +105,4 @@ func (p Project) InstalledCatalogCLI() string {
 // installedProgram returns the path of a program beside the provider or on PATH, or "".
 func (p Project) installedProgram(name string) string {
 	return firstExecutable(filepath.Join(filepath.Dir(p.Provider), name), name)
-}
-
-// Build compiles programs of the checkout at root with the compiler flags of
-// "make build". dir, which must be under _output, gets hard links to a shared
-// output: unchanged programs are not relinked, and later builds do not replace them.
-func Build(ctx context.Context, root, dir string, progress io.Writer, names ...string) error {
-	_, _ = fmt.Fprintln(progress, "building", strings.Join(names, " and "))
-	shared := filepath.Join(root, "_output", "programs")
-	cmd := process.Command(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", shared+"/")
-	for _, name := range names {
-		cmd.Args = append(cmd.Args, "./cmd/"+name)
-	}
-	cmd.Dir = root
-	cmd.Env = append(os.Environ(), "GOWORK=off", "PWD="+root, "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot build %s: %w\n%s", strings.Join(names, " and "), err, out)
-	}
-	for _, name := range names {
-		if err := os.Link(filepath.Join(shared, name), filepath.Join(dir, name)); err != nil {
-			return fmt.Errorf("cannot link %s: %w", name, err)
-		}
-	}
-	return nil
 }

@@ -1,4 +1,5 @@
-package toolbox
+// Package filelock serializes builds across harness processes.
+package filelock
 
 import (
 	"context"
@@ -12,9 +13,9 @@ import (
 
 const lockInterval = 200 * time.Millisecond
 
-// lock acquires an exclusive flock on path. The kernel releases it if the holder
+// Lock acquires an exclusive flock on path. The kernel releases it if the holder
 // dies, so an interrupted build leaves no stale lock.
-func lock(ctx context.Context, path string, progress io.Writer) (unlock func(), err error) {
+func Lock(ctx context.Context, path string, progress io.Writer) (unlock func(), err error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|syscall.O_CLOEXEC, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the build's lock: %w", err)
@@ -31,7 +32,7 @@ func lock(ctx context.Context, path string, progress io.Writer) (unlock func(), 
 			return nil, fmt.Errorf("cannot lock %q: %w", path, err)
 		}
 		if !reported {
-			_, _ = fmt.Fprintln(progress, "waiting for another harness process to build the cluster binaries")
+			_, _ = fmt.Fprintln(progress, "waiting for another harness process to finish a build")
 		}
 		select {
 		case <-ctx.Done():
