@@ -57,13 +57,20 @@ type Server struct {
 }
 
 // Serve starts a server for the provider.
-func Serve(p Product) (*Server, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+func Serve(p Product) (*Server, error) { return ServeContext(context.Background(), p) }
+
+// ServeContext is like Serve, and derives the contexts of requests from ctx.
+func ServeContext(ctx context.Context, p Product) (*Server, error) {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for commands: %w", err)
 	}
 	s := &Server{URL: "http://" + listener.Addr().String(), product: p}
-	s.server = &http.Server{Handler: s.handler(), ReadHeaderTimeout: 10 * time.Second}
+	s.server = &http.Server{
+		Handler:           s.handler(),
+		ReadHeaderTimeout: 10 * time.Second,
+		BaseContext:       func(net.Listener) context.Context { return ctx },
+	}
 	go func() { _ = s.server.Serve(listener) }() // Clients report any failure to serve.
 	return s, nil
 }

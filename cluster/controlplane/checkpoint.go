@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 )
 
 // defaultAccountKey is left out of a checkpoint, so that its return shows that the
@@ -38,6 +40,9 @@ func (c *ControlPlane) Reset(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	c.stopControllerManager() // It would act on a partly restored state.
+	for _, p := range c.processes {
+		cputime.Add(ctx, p.CPU)
+	}
 	current, err := c.readObjects(ctx)
 	if err != nil {
 		return err
@@ -51,7 +56,7 @@ func (c *ControlPlane) Reset(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := c.runControllerManager(); err != nil {
+	if err := c.runControllerManager(ctx); err != nil {
 		return err
 	}
 	return c.waitForControllers(ctx)

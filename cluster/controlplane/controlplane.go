@@ -20,6 +20,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -140,26 +141,26 @@ func (c *ControlPlane) start(ctx context.Context) error {
 	if err := c.writeCredentials(); err != nil {
 		return err
 	}
-	if err := c.run("etcd", etcdArguments(c.dir, c.ports)); err != nil {
+	if err := c.run(ctx, "etcd", etcdArguments(c.dir, c.ports)); err != nil {
 		return err
 	}
-	if err := c.run("kube-apiserver", append(apiServerArguments(c.dir, c.logs, c.ports), c.nodeArguments()...)); err != nil {
+	if err := c.run(ctx, "kube-apiserver", append(apiServerArguments(c.dir, c.logs, c.ports), c.nodeArguments()...)); err != nil {
 		return err
 	}
 	if err := c.wait(ctx, "the API server", "/readyz"); err != nil {
 		return err
 	}
-	if err := c.runControllerManager(); err != nil {
+	if err := c.runControllerManager(ctx); err != nil {
 		return err
 	}
-	if err := c.runScheduler(); err != nil {
+	if err := c.runScheduler(ctx); err != nil {
 		return err
 	}
 	return c.waitForControllers(ctx)
 }
 
-func (c *ControlPlane) runControllerManager() error {
-	return c.run("kube-controller-manager", controllerManagerArguments(c.dir, c.host.Still))
+func (c *ControlPlane) runControllerManager(ctx context.Context) error {
+	return c.run(ctx, "kube-controller-manager", controllerManagerArguments(c.dir, c.host.Still))
 }
 
 // stopControllerManager does not close Done. Without a node, the controller manager
@@ -221,7 +222,7 @@ func (c *ControlPlane) newClient() error {
 	return nil
 }
 
-func (c *ControlPlane) run(program string, args []string) error {
+func (c *ControlPlane) run(ctx context.Context, program string, args []string) error {
 	p, err := process.Start(process.Spec{
 		Name: program, Path: c.tools.Path(program), Args: args, Dir: c.dir, LogDir: c.logs,
 		StopSignal: syscall.SIGKILL, // The data is disposable, and a graceful shutdown takes seconds.
@@ -229,6 +230,7 @@ func (c *ControlPlane) run(program string, args []string) error {
 	if err != nil {
 		return err
 	}
+	cputime.Add(ctx, p.CPU)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.processes = append(c.processes, p)

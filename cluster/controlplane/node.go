@@ -69,11 +69,11 @@ func (c *ControlPlane) writeNodeCredentials() error {
 	return c.authority.kubeconfig("scheduler", c.URL(), "system:kube-scheduler")
 }
 
-func (c *ControlPlane) runScheduler() error {
+func (c *ControlPlane) runScheduler(ctx context.Context) error {
 	if c.host.Address == "" {
 		return nil
 	}
-	return c.run("kube-scheduler", []string{
+	return c.run(ctx, "kube-scheduler", []string{
 		"--kubeconfig=" + c.file("scheduler.kubeconfig"),
 		"--secure-port=0", // No health endpoint is needed.
 		"--leader-elect=false",

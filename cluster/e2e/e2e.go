@@ -22,6 +22,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/controlplane"
 	"github.com/provider-finops/provider-finops/cluster/installation"
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/internal/delivery"
 	"github.com/provider-finops/provider-finops/cluster/internal/project"
 	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
@@ -213,7 +214,11 @@ func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 			}
 			var output bytes.Buffer
 			began := time.Now()
-			failed[i] = r.runCase(ctx, s, &output)
+			metered, meter := cputime.WithMeter(ctx)
+			err := r.runCase(metered, s, &output)
+			wall := time.Since(began)
+			cpu := meter.Total()
+			failed[i] = errors.Join(err, recordTiming(s, wall, cpu))
 			shown := output.String()
 			if failed[i] != nil {
 				shown = r.saveOutput(s, shown)
@@ -223,7 +228,7 @@ func (r *run) runAll(ctx context.Context, testCases []testCase) error {
 			if failed[i] == nil {
 				passed++
 			}
-			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s\n", s, shown, outcome(failed[i]), s, time.Since(began).Round(time.Second))
+			_, _ = fmt.Fprintf(r.Out, "=== %s\n%s--- %s %s  %s (CPU %s)\n", s, shown, outcome(failed[i]), s, wall.Round(time.Second), cpu.Round(time.Second))
 		})
 	}
 	running.Wait()

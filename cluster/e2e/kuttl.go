@@ -22,7 +22,7 @@ import (
 // serve runs kuttl along with the control server, the HTTP API through which test
 // steps set the provider's simulated time and run CostJobs.
 func (r *run) serve(ctx context.Context, s testCase, dir string, out io.Writer, p control.Product, tools toolbox.Toolbox, env []string, flags ...string) error {
-	server, err := control.Serve(p)
+	server, err := control.ServeContext(ctx, p)
 	if err != nil {
 		return err
 	}

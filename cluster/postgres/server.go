@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
@@ -127,10 +128,8 @@ func (s *Server) SmallDisk(size int64) (string, error) {
 	if err := linux.MountTmpfs(at, fmt.Sprintf("size=%d,mode=0700", size)); err != nil {
 		return "", fmt.Errorf("cannot mount a small disk at %q: %w", at, err)
 	}
-	if s.account != nil {
-		if err := os.Chown(at, int(s.account.Uid), int(s.account.Gid)); err != nil {
-			return "", fmt.Errorf("cannot chown %q to the server's user: %w", at, err)
-		}
+	if err := s.chown(at); err != nil {
+		return "", err
 	}
 	return at, nil
 }
@@ -139,10 +138,8 @@ func (s *Server) SmallDisk(size int64) (string, error) {
 func (s *Server) Resume(ctx context.Context) error { return s.run(ctx) }
 
 func (s *Server) start(ctx context.Context) error {
-	if s.account != nil {
-		if err := os.Chown(s.dir, int(s.account.Uid), int(s.account.Gid)); err != nil {
-			return fmt.Errorf("cannot chown %q to the server's user: %w", s.dir, err)
-		}
+	if err := s.chown(s.dir); err != nil {
+		return err
 	}
 	if err := s.initialise(ctx); err != nil {
 		return err
@@ -157,12 +154,8 @@ func (s *Server) start(ctx context.Context) error {
 }
 
 func (s *Server) initialise(ctx context.Context) error {
-	cmd := process.Command(ctx, s.Binaries.Path("initdb"), "--pgdata="+s.data(), "--username=postgres",
-		"--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync", "--no-instructions")
-	cmd.Dir = s.dir
-	cmd.SysProcAttr.Credential = s.account
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot initialise PostgreSQL with %s: %w\n%s", cmd.Path, err, out)
+	if err := s.createData(ctx); err != nil {
+		return err
 	}
 	rule := "host all all " + s.clients + " trust\n" // All databases, all users.
 	if err := os.WriteFile(filepath.Join(s.data(), "pg_hba.conf"), []byte(rule), 0o600); err != nil {
@@ -192,6 +185,7 @@ func (s *Server) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	cputime.Add(ctx, s.process.CPU)
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	err = process.WaitFor(ctx, "PostgreSQL to accept connections", s.ready, s.process)

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 )
 
@@ -20,5 +21,6 @@ func Command(ctx context.Context, path string, args ...string) *exec.Cmd {
 	cmd.SysProcAttr = linux.WithParentDeathSignal(syscall.SysProcAttr{Setpgid: true}, syscall.SIGTERM)
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	cmd.WaitDelay = commandGrace
+	cputime.AddCommand(ctx, cmd)
 	return cmd
 }

@@ -1,7 +1,6 @@
 package process
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"strconv"
@@ -62,19 +61,4 @@ func namespace() (uint64, error) {
 		return 0, fmt.Errorf("cannot parse PID namespace %q: %w", text, err)
 	}
 	return number, nil
-}
-
-// startTime returns a process's start time in clock ticks since boot.
-func startTime(pid int) (uint64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, fmt.Errorf("cannot read the start time of process %d: %w", pid, err)
-	}
-	// Skip the parenthesized command name, which may contain spaces.
-	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-	const state, started = 0, 19 // Fields 3 and 22 in proc(5).
-	if len(fields) <= started || fields[state] == "Z" {
-		return 0, fmt.Errorf("process %d has ended", pid)
-	}
-	return strconv.ParseUint(fields[started], 10, 64)
 }

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/internal/linux"
 )
 
@@ -75,6 +76,16 @@ func Start(spec Spec) (*Process, error) {
 
 // PID returns the process ID.
 func (p *Process) PID() int { return p.cmd.Process.Pid }
+
+// CPU returns the CPU time used so far, including children that the process has waited for.
+func (p *Process) CPU() time.Duration {
+	select {
+	case <-p.done:
+		return cputime.Of(p.cmd)
+	default:
+		return cpuTime(p.PID())
+	}
+}
 
 // Log returns the path of the log file.
 func (p *Process) Log() string { return p.log }

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
@@ -162,7 +163,7 @@ func (p *Product) run(ctx context.Context, log string, args, env []string) (Usag
 	if err := cmd.Run(); err != nil {
 		return Usage{}, fmt.Errorf("provider-finops %s failed: %w; its log %s ends with:\n%s", strings.Join(args, " "), err, log, process.Tail(log, 15))
 	}
-	usage := Usage{Wall: time.Since(began), CPU: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()}
+	usage := Usage{Wall: time.Since(began), CPU: cputime.Of(cmd)}
 	if r, ok := cmd.ProcessState.SysUsage().(*syscall.Rusage); ok {
 		usage.MemoryBytes = r.Maxrss << 10
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
@@ -30,6 +31,7 @@ func (s *supervisor) launch(ctx context.Context, spec process.Spec, webhooks *We
 	if s.controller, err = process.Start(spec); err != nil {
 		return err
 	}
+	cputime.Add(ctx, s.controller.CPU)
 	s.stopping = make(chan struct{})
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -88,6 +89,7 @@ func (s *Server) start(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+	cputime.Add(ctx, s.process.CPU)
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	return process.WaitFor(ctx, "the registry", s.readAddress, s.process)

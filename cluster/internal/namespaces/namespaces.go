@@ -19,6 +19,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 )
 
 // stopGrace is the time between SIGTERM and SIGKILL.
@@ -78,6 +80,7 @@ func run(ctx context.Context, args []string, g group, stdout, stderr io.Writer) 
 	cmd.Stdout = stdout
 	cmd.Stderr = stderr
 	cmd.ExtraFiles = []*os.File{network, pipeRead} // hostNetworkFD and parentPipeFD.
+	cputime.AddCommand(ctx, cmd)
 	err = startInit(cmd)
 	_ = pipeRead.Close() // The child has its own copy.
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/provider-finops/provider-finops/cluster/internal/cputime"
 	"github.com/provider-finops/provider-finops/cluster/process"
 	"github.com/provider-finops/provider-finops/cluster/toolbox"
 )
@@ -106,6 +107,7 @@ func (s *Server) start(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+	cputime.Add(ctx, s.process.CPU)
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := process.WaitFor(ctx, "Prometheus", s.readAddress, s.process); err != nil {
