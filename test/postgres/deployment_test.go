@@ -115,7 +115,7 @@ func guideSQL(t *testing.T, page, prefix string) string {
 // TestConformanceDeployments bills one Subscription through PgBouncer, and again with
 // restricted roles, reading the result from a standby and a logical replica.
 func TestConformanceDeployments(t *testing.T) {
-	p := programs{providertest.Binary(t), providertest.Build(t, providertest.Root(t), "./cmd/kubectl-finops")}
+	p := programs{providertest.Binary(t), providertest.Program(t, "kubectl-finops")}
 
 	t.Run("PgBouncer", func(t *testing.T) {
 		server, pgbouncer := startPostgres(t), tooltest.Path(t, "pgbouncer")

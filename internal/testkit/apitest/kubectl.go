@@ -3,6 +3,7 @@ package apitest
 import (
 	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,6 +24,7 @@ func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 		t.Fatal(err)
 	}
 	return func(stdin string, args ...string) (string, error) {
+		trackManifests(args)
 		var out, stderr bytes.Buffer
 		cmd := exec.Command(filepath.Join(dir, "kubectl"), args...)
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+file, "KUBECACHEDIR="+filepath.Join(configDir, "cache"))
@@ -33,6 +35,16 @@ func Kubectl(t testing.TB) func(stdin string, args ...string) (string, error) {
 			return out.String(), fmt.Errorf("cannot run kubectl %s: %w\n%s", strings.Join(args, " "), err, &stderr)
 		}
 		return out.String(), nil
+	}
+}
+
+// trackManifests visits the files and directories that kubectl is given with -f or -k,
+// because the test cache tracks only the files that this process looks at.
+func trackManifests(args []string) {
+	for i := 1; i < len(args); i++ {
+		if args[i-1] == "-f" || args[i-1] == "-k" {
+			_ = filepath.WalkDir(args[i], func(string, fs.DirEntry, error) error { return nil }) // The function returns no error.
+		}
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"sync"
 	"syscall"
 	"testing"
@@ -146,7 +145,7 @@ func Environment() (*envtest.Environment, error) {
 	if err != nil {
 		return nil, err
 	}
-	root, err := Root()
+	crds, err := CRDs("package/crds")
 	if err != nil {
 		return nil, err
 	}
@@ -155,8 +154,7 @@ func Environment() (*envtest.Environment, error) {
 	return &envtest.Environment{
 		UseExistingCluster:       &never, // Tests would change the active PriceBook of a real cluster.
 		BinaryAssetsDirectory:    dir,
-		CRDDirectoryPaths:        []string{filepath.Join(root, "package", "crds")},
-		ErrorIfCRDPathMissing:    true,
+		CRDs:                     crds,
 		Scheme:                   Scheme(),
 		ControlPlaneStartTimeout: controlPlaneTimeout,
 		ControlPlaneStopTimeout:  controlPlaneTimeout,

@@ -3,8 +3,6 @@ package apitest
 import (
 	"context"
 	"net"
-	"os"
-	"path/filepath"
 	"strconv"
 	"testing"
 
@@ -14,6 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/yaml"
+
+	providerfinops "github.com/provider-finops/provider-finops"
 )
 
 // A WebhookEndpoint is a loopback address with a serving certificate and its CA.
@@ -69,11 +69,7 @@ func (e WebhookEndpoint) Install(t testing.TB, c client.Client) *admissionregist
 // ShippedWebhooks reads the webhook configuration from the Crossplane package.
 func ShippedWebhooks(t testing.TB) *admissionregistrationv1.ValidatingWebhookConfiguration {
 	t.Helper()
-	root, err := Root()
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(filepath.Join(root, "package", "webhookconfigurations", "finops.stakater.com.yaml"))
+	text, err := providerfinops.Manifests.ReadFile("package/webhookconfigurations/finops.stakater.com.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,6 @@
 package catalogapitest
 
 import (
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -32,13 +31,11 @@ func Scheme() *runtime.Scheme {
 
 // InstallCRDs creates the catalog's CRDs and waits until they are served.
 func InstallCRDs(cfg *rest.Config) error {
-	root, err := apitest.Root()
+	crds, err := apitest.CRDs("package-solar/crds")
 	if err != nil {
 		return err
 	}
-	_, err = envtest.InstallCRDs(cfg, envtest.CRDInstallOptions{
-		Scheme: Scheme(), Paths: []string{filepath.Join(root, "package-solar", "crds")}, ErrorIfPathMissing: true, MaxTime: 3 * time.Minute,
-	})
+	_, err = envtest.InstallCRDs(cfg, envtest.CRDInstallOptions{Scheme: Scheme(), CRDs: crds, MaxTime: 3 * time.Minute})
 
 	return err
 }

@@ -5,6 +5,7 @@ package providertest
 import (
 	"flag"
 	"io/fs"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -21,12 +22,21 @@ func Binary(t testing.TB) string {
 	if *prebuilt != "" {
 		return *prebuilt
 	}
-	return Build(t, Root(t), "./cmd/provider")
+	return Program(t, "provider")
 }
 
-// Root returns the repository root. It also lists the source directories, so
-// that go test discards a cached result when code changes that the test builds
-// but does not import.
+// Program builds a program in this repository's cmd directory; see [Build].
+func Program(t testing.TB, name string) string {
+	t.Helper()
+	root, err := apitest.Root()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Build(t, root, "./cmd/"+name)
+}
+
+// Root returns the repository root. It also lists all directories, so that go test
+// discards a cached result after any change, even to _output.
 func Root(t testing.TB) string {
 	t.Helper()
 	root, err := apitest.Root()
@@ -46,13 +56,38 @@ func Root(t testing.TB) string {
 }
 
 // Build compiles a main package of the module in dir and returns the path of
-// the binary, which is removed when the test ends.
+// the binary, which is removed when the test ends. go test discards a cached result
+// when the program's sources change.
 func Build(t testing.TB, dir, pkg string) string {
 	t.Helper()
+	trackSources(t, dir, pkg)
 	binary := filepath.Join(t.TempDir(), filepath.Base(pkg))
 	// Unlike go build, go run keeps the linked program in the build cache.
 	if out, err := exec.Command("go", "run", "-C", dir, "-exec=cp", pkg, binary).CombinedOutput(); err != nil {
 		t.Fatalf("cannot build %s: %v\n%s", pkg, err, out)
 	}
 	return binary
+}
+
+// sourceTemplate makes go list print the inputs of a package in the main module.
+const sourceTemplate = `{{if and .Module .Module.Main}}{{.Module.GoMod}}
+{{range .GoFiles}}{{$.Dir}}/{{.}}
+{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{.}}
+{{end}}{{end}}`
+
+// trackSources stats the sources of a program and their directories, which change when
+// a file is added. The test cache tracks only the files that this process looks at.
+func trackSources(t testing.TB, dir, pkg string) {
+	t.Helper()
+	cmd := exec.Command("go", "list", "-C", dir, "-deps", "-f", sourceTemplate, pkg)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("cannot list the sources of %s: %v", pkg, err)
+	}
+	for line := range strings.Lines(string(out)) {
+		path := strings.TrimSuffix(line, "\n")
+		_, _ = os.Stat(path) // The call is what counts.
+		_, _ = os.Stat(filepath.Dir(path))
+	}
 }
