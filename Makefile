@@ -109,10 +109,24 @@ lint-go: linter
 lint-web:
 	@cd test/ui/_browser && { npm ls >/dev/null 2>&1 || npm ci; } && npm run --silent lint
 
+TEST_TARGETS := test-go test-node test-harness test-kuttl
+
 .PHONY: test
-test: ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.
+test: setup ## Run the unit, API server, PostgreSQL and kuttl tests; as root also on a real node.
 	@# Two at a time, because the node tests mostly wait.
-	@$(MAKE) --no-print-directory --keep-going -j2 test-go test-node test-harness test-kuttl
+	@.ci/timed target test $(MAKE) --no-print-directory --keep-going -j2 $(addprefix timed-,$(TEST_TARGETS))
+
+.PHONY: setup
+setup: ## Install the system packages that the tests need; without root, print the command that does.
+	@.ci/setup
+
+# timed-TARGET makes TARGET and records its wall and CPU time.
+timed-%:
+	@echo "== make $* ($$(date -u +%H:%M:%S))"
+	@.ci/timed target $* $(MAKE) --no-print-directory $*
+
+# Concurrent targets must not both link the harness.
+$(addprefix timed-,$(TEST_TARGETS)): harness
 
 MODULE   := .
 PACKAGES := ./...
@@ -121,12 +135,16 @@ PACKAGES := ./...
 TEST_JOBS ?= $(shell n=$$(getconf _NPROCESSORS_ONLN); echo $$((n < 4 ? 2 * n : n)))
 
 # Less garbage collection saves a fifth of the servers' and the linker's CPU time.
-test-go test-kuttl: export GOGC ?= 400
+test-go test-kuttl test-node: export GOGC ?= 400
+
+# -exec is part of the test cache's key, so the checkout's path stays in a variable.
+test-go: export TIMED := $(CURDIR)/.ci/timed
+TIMED_FLAGS := -exec='env -S "$${TIMED} package"' -toolexec='env -S "$${TIMED} tool"'
 
 # Tests of the other modules read files outside their module, which the test cache does not track.
 .PHONY: test-go
 test-go: harness ## Run the Go tests of one module (MODULE=dir, PACKAGES=./pkg).
-	@$(if $(filter .,$(MODULE)),$(HARNESS) with --assets --postgres -- go test,go test -C $(MODULE) -count=1) -p $(TEST_JOBS) $(TEST_FLAGS) -skip='^$(SLOW_TESTS)' $(PACKAGES)
+	@$(if $(filter .,$(MODULE)),$(HARNESS) with --assets --postgres -- go test,go test -C $(MODULE) -count=1) -p $(TEST_JOBS) $(TIMED_FLAGS) $(TEST_FLAGS) -skip='^$(SLOW_TESTS)' $(PACKAGES)
 
 .PHONY: test-harness
 test-harness: harness
@@ -155,7 +173,7 @@ e2e-node: harness ## Run kuttl tests on a real node (needs root; SUITE=name).
 ##@ Slow checks
 
 .PHONY: conformance
-conformance: ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules and OCM descriptors; see CONTRIBUTING.md).
+conformance: setup ## Run the slow tests that make test skips (CORPUS=dir with the FOCUS rules and OCM descriptors; see CONTRIBUTING.md).
 	@test -z "$${CORPUS:-}" || test -d "$$CORPUS" || { echo "CORPUS=$$CORPUS is not a directory" >&2; exit 1; }
 	@test -f "$${CORPUS:-}/model-1.2.json" || test -f "$${CORPUS:-}/focus/model-1.2.json" || \
 		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
