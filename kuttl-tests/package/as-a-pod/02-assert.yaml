@@ -18,7 +18,7 @@ commands:
       # No Subscription was activated again or deactivated.
       kubectl get subscriptions.finops.stakater.com -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort | diff "$LOGS/before" -
       for condition in Ready Active Synced; do
-        kubectl wait --for=condition=$condition subscriptions.finops.stakater.com --all -A --timeout=1s
+        kubectl wait --for=condition=$condition subscriptions.finops.stakater.com --all -A --timeout=0
       done
       # The in-flight run stored its complete hour.
       assert_equal "hours" t "$("$PSQL" "$DSN" -Atc "SELECT count(DISTINCT hour) >= 2 FROM provider_allocations")"

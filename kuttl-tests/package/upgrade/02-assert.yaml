@@ -10,5 +10,5 @@ commands:
       set -e
       [ "$(kubectl get providerrevisions.pkg.crossplane.io "$(cat "$LOGS/revision")" -o 'jsonpath={.spec.desiredState}')" = Inactive ]
       kubectl get subscriptions.finops.stakater.com -A -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.activatedAt}{"\n"}{end}' | sort | diff "$LOGS/before" -
-      kubectl wait --for=condition=Ready subscriptions.finops.stakater.com --all -A --timeout=1s
-      kubectl wait --for=condition=Synced subscriptions.finops.stakater.com --all -A --timeout=1s
+      kubectl wait --for=condition=Ready subscriptions.finops.stakater.com --all -A --timeout=0
+      kubectl wait --for=condition=Synced subscriptions.finops.stakater.com --all -A --timeout=0
