@@ -107,7 +107,8 @@ func (c *sharedCatalog) acquire(ctx context.Context, o installation.CatalogOptio
 func (c *sharedCatalog) release() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.pending--; c.pending == 0 {
+	c.pending--
+	if c.pending == 0 {
 		c.stop()
 	}
 }

@@ -31,7 +31,8 @@ func (s *FaultTracer) Count() int {
 func (s *FaultTracer) next(conn *pgx.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.done++; s.done == s.At {
+	s.done++
+	if s.done == s.At {
 		s.Inject(conn)
 	}
 }

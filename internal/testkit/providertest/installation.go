@@ -127,7 +127,8 @@ func (in *Installation) StartController(now time.Time, flags ...string) (stop fu
 	}
 	stop = sync.OnceFunc(func() {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
-		if err := cmd.Wait(); in.t.Failed() {
+		err := cmd.Wait()
+		if in.t.Failed() {
 			in.t.Logf("controller (%v):\n%s", err, &log)
 		}
 	})
