@@ -106,7 +106,7 @@ func (l *Loader) breakDown(ctx context.Context, span Span, uids []string, accoun
 	if err != nil {
 		return Breakdown{}, err
 	}
-	credits, err := l.readAdjustments(ctx, "the credits", "month_credits", month, uids, current)
+	credits, err := l.readAdjustments(ctx, "the credits", sqlFile("month_credits"), month, uids, current)
 	if err != nil {
 		return Breakdown{}, err
 	}

@@ -150,10 +150,10 @@ func (r reratings) inEffect(recorded []string) (layers []*rerating.Layer, ids []
 }
 
 // readAdjustments returns those of a month that a query selects and the history includes.
-func (l *Loader) readAdjustments(ctx context.Context, what, file string, month bill.Month, uids []string, h history) ([]settlement.Line, error) {
+func (l *Loader) readAdjustments(ctx context.Context, what, sql string, month bill.Month, uids []string, h history) ([]settlement.Line, error) {
 	args := pgx.NamedArgs{"from": month.Start(), "uids": uids, "before": nil}
 	if h == asClosed {
 		args["before"] = l.options.AsOf.End()
 	}
-	return postgres.All[settlement.Line](ctx, l.snapshot.Tx, l.snapshot.Query(what, sqlFile(file), args))
+	return postgres.All[settlement.Line](ctx, l.snapshot.Tx, l.snapshot.Query(what, sql, args))
 }

@@ -37,7 +37,7 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 		}
 	}
 
-	adjustments, err := l.readAdjustments(ctx, "the adjustments", "month_adjustments", r.month, uids, v.history)
+	adjustments, err := l.readAdjustments(ctx, "the adjustments", sqlFile("month_adjustments"), r.month, uids, v.history)
 	if err != nil {
 		return nil, err
 	}

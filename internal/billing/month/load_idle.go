@@ -114,7 +114,7 @@ func (l *Loader) loadIdle(ctx context.Context, r request, v view, reratings rera
 		m.Changes[each.ID] = l.sharing.changes(quantities, v.Subscriptions)
 	}
 
-	if m.Booked, err = l.readAdjustments(ctx, "the booked idle shares", "booked_shares", r.month, v.UIDs, v.history); err != nil {
+	if m.Booked, err = l.readAdjustments(ctx, "the booked idle shares", sqlFile("booked_shares"), r.month, v.UIDs, v.history); err != nil {
 		return nil, err
 	}
 	return m, nil
