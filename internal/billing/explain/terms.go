@@ -55,7 +55,7 @@ func (r *Report) addTerms(ctx context.Context, s *store.Snapshot, selected meter
 	if !r.IsMonth() {
 		return nil
 	}
-	settled, err := month.OfSubscription(ctx, s, r.UID, r.Period.Month())
+	settled, err := month.OfSubscription(ctx, s, r.UID, r.Month())
 	if err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
-var at, period = billingtest.At, billingtest.Period
+var at = billingtest.At
 
 // A fixture is a database and a CostJob, on 2 February 2027.
 type fixture struct {

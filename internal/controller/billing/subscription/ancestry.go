@@ -21,7 +21,7 @@ func parentOf(ctx context.Context, from client.Reader) family.ParentOf {
 			return nil, err
 		}
 		if !ok {
-			return nil, nil //nolint:nilnil // Nil means that the parent does not exist.
+			return nil, nil // The parent does not exist.
 		}
 		m := member(p)
 		return &m, nil

@@ -86,41 +86,19 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 
 // observe sets status.matchedTargets and returns the Ready condition.
 func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (metav1.Condition, error) {
-	unreadyf := func(reason, format string, args ...any) metav1.Condition {
-		return v1alpha1.False(v1alpha1.TypeReady, reason, fmt.Sprintf(format, args...))
-	}
 	b.Status.MatchedTargets = 0
+	match := r.matchSelector
 	if b.Spec.TargetRef != nil {
-		ref := objects.Resolve(*b.Spec.TargetRef, b.Namespace)
-		granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, catalog.Target, ref.Namespace)
-		if err != nil {
-			return metav1.Condition{}, err
-		}
-		if !granted {
-			return unreadyf(v1alpha1.ReasonNotGranted, "namespace %s needs a ReferenceGrant from RegistryBinding in namespace %s to Target", ref.Namespace, b.Namespace), nil
-		}
-		target, err := rollout.Find[v1alpha1.Target](ctx, r.client, ref)
-		if err != nil {
-			return metav1.Condition{}, err
-		}
-		if target == nil {
-			return unreadyf(v1alpha1.ReasonTargetNotFound, "spec.targetRef: Target %s does not exist", ref), nil
-		}
-		b.Status.MatchedTargets = 1
-	} else {
-		selector, err := metav1.LabelSelectorAsSelector(b.Spec.TargetSelector)
-		if err != nil {
-			return unreadyf(v1alpha1.ReasonInvalidSelector, "spec.targetSelector: %v", err), nil
-		}
-		targets, err := rollout.SelectTargets(ctx, r.client, "RegistryBinding", b.Namespace, selector)
-		if err != nil {
-			return metav1.Condition{}, err
-		}
-		if len(targets) == 0 {
-			return unreadyf(v1alpha1.ReasonNoMatch, "spec.targetSelector matches no Target; a Target in another namespace needs a ReferenceGrant from RegistryBinding"), nil
-		}
-		b.Status.MatchedTargets = int32(len(targets)) //nolint:gosec // Counts of API objects are small.
+		match = r.matchReference
 	}
+	count, unready, err := match(ctx, b)
+	if err != nil {
+		return metav1.Condition{}, err
+	}
+	if count == 0 {
+		return unready, nil
+	}
+	b.Status.MatchedTargets = int32(count) //nolint:gosec // Counts of API objects are small.
 	registry, err := rollout.Find[v1alpha1.Registry](ctx, r.client, catalog.Ref{Namespace: b.Namespace, Name: b.Spec.RegistryRef.Name})
 	if err != nil {
 		return metav1.Condition{}, err
@@ -129,4 +107,44 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.RegistryBinding) (
 		return unreadyf(v1alpha1.ReasonRegistryNotFound, "spec.registryRef: Registry %s does not exist", b.Spec.RegistryRef.Name), nil
 	}
 	return v1alpha1.True(v1alpha1.TypeReady, v1alpha1.ReasonBound, ""), nil
+}
+
+// matchReference returns 1 if spec.targetRef names a usable Target, or else 0 and the Ready condition.
+func (r *Reconciler) matchReference(ctx context.Context, b *v1alpha1.RegistryBinding) (int, metav1.Condition, error) {
+	ref := objects.Resolve(*b.Spec.TargetRef, b.Namespace)
+	granted, err := rollout.Granted(ctx, r.client, "RegistryBinding", b.Namespace, catalog.Target, ref.Namespace)
+	if err != nil {
+		return 0, metav1.Condition{}, err
+	}
+	if !granted {
+		return 0, unreadyf(v1alpha1.ReasonNotGranted, "namespace %s needs a ReferenceGrant from RegistryBinding in namespace %s to Target", ref.Namespace, b.Namespace), nil
+	}
+	target, err := rollout.Find[v1alpha1.Target](ctx, r.client, ref)
+	if err != nil {
+		return 0, metav1.Condition{}, err
+	}
+	if target == nil {
+		return 0, unreadyf(v1alpha1.ReasonTargetNotFound, "spec.targetRef: Target %s does not exist", ref), nil
+	}
+	return 1, metav1.Condition{}, nil
+}
+
+// matchSelector returns the number of Targets that spec.targetSelector selects and, if that is 0, the Ready condition.
+func (r *Reconciler) matchSelector(ctx context.Context, b *v1alpha1.RegistryBinding) (int, metav1.Condition, error) {
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.TargetSelector)
+	if err != nil {
+		return 0, unreadyf(v1alpha1.ReasonInvalidSelector, "spec.targetSelector: %v", err), nil
+	}
+	targets, err := rollout.SelectTargets(ctx, r.client, "RegistryBinding", b.Namespace, selector)
+	if err != nil {
+		return 0, metav1.Condition{}, err
+	}
+	if len(targets) == 0 {
+		return 0, unreadyf(v1alpha1.ReasonNoMatch, "spec.targetSelector matches no Target; a Target in another namespace needs a ReferenceGrant from RegistryBinding"), nil
+	}
+	return len(targets), metav1.Condition{}, nil
+}
+
+func unreadyf(reason, format string, args ...any) metav1.Condition {
+	return v1alpha1.False(v1alpha1.TypeReady, reason, fmt.Sprintf(format, args...))
 }

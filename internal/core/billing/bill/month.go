@@ -8,7 +8,7 @@ import (
 // A Month is a calendar month in UTC. Months can be compared with < and ==, and used as map
 // keys. The zero Month means none, and precedes all others. Its text and JSON form is 2027-01,
 // or the empty string for none.
-type Month int32
+type Month int32 //nolint:recvcheck // Only UnmarshalText changes it.
 
 const monthsPerYear = 12
 

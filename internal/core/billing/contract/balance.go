@@ -16,13 +16,13 @@ type Balances map[CreditKey]money.Micros
 // negative if a credit was lowered below that. The only error is [money.ErrOverflow].
 func Remaining(accounts []Account, drawn Balances) (Balances, error) {
 	left := Balances{}
-	for i := range accounts {
-		for _, c := range accounts[i].Credits {
+	for _, a := range accounts {
+		for _, c := range a.Credits {
 			granted, err := c.Micros()
 			if err != nil {
 				return nil, err
 			}
-			key := c.Key(accounts[i].UID)
+			key := c.Key(a.UID)
 			left[key] = granted - drawn[key]
 		}
 	}

@@ -54,19 +54,23 @@ func TestAccountOf(t *testing.T) {
 		"Unknown":  {"A Subscription out of scope has no account.", nil, ""},
 		"MovedInTheMonth": {
 			"The last labels of the month decide.",
-			[]PartyVersion{version("s", "n", day(january, 1), "a"), version("s", "n", day(january, 31), "b")}, "bolt",
+			[]PartyVersion{version("s", "n", day(january, 1), "a"), version("s", "n", day(january, 31), "b")},
+			"bolt",
 		},
 		"MovedAtItsEnd": {
 			"The first instant of February is not in January.",
-			[]PartyVersion{version("s", "n", day(january, 1), "a"), version("s", "n", day(february, 1), "b")}, "acme",
+			[]PartyVersion{version("s", "n", day(january, 1), "a"), version("s", "n", day(february, 1), "b")},
+			"acme",
 		},
 		"NamespaceDeleted": {
 			"A version without labels does not end the membership.",
-			[]PartyVersion{version("s", "n", day(january, 1), "a"), version("s", "n", day(january, 20), "")}, "acme",
+			[]PartyVersion{version("s", "n", day(january, 1), "a"), version("s", "n", day(january, 20), "")},
+			"acme",
 		},
 		"RecordedByACollector": {
 			"Without labels of its own, it has the latest ones of its namespace.",
-			[]PartyVersion{version("s", "n", day(january, 1), ""), version("other", "n", day(february, 3), "b")}, "bolt",
+			[]PartyVersion{version("s", "n", day(january, 1), ""), version("other", "n", day(february, 3), "b")},
+			"bolt",
 		},
 	} {
 		if got := OpenMembership(january, accounts, partiesOf(tc.versions...)).AccountOf("s"); got != tc.want {
