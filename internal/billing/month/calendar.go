@@ -22,8 +22,11 @@ func (l *Loader) openMonths(ctx context.Context, first, end, minimumsEnd bill.Mo
 		Month      bill.Month
 		HasAmounts bool
 	}
-	s := l.snapshot
 	hasAmounts := map[bill.Month]bool{}
+	if first >= end { // The usual close is that of the first open month.
+		return hasAmounts, nil
+	}
+	s := l.snapshot
 	q := s.Query("the open months", sqlFile("open_months"), pgx.NamedArgs{"from": first.Start(), "to": end.Start()})
 	err := postgres.Each(ctx, s.Tx, q, func(r *row) error {
 		hasAmounts[r.Month] = hasAmounts[r.Month] || r.HasAmounts
