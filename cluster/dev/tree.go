@@ -12,7 +12,7 @@ import (
 )
 
 // watched lists the provider's inputs, relative to the repository root.
-var watched = []string{"apis", "cmd/provider", "internal", "migrations", "package", "cluster/install", "go.mod", "go.sum"}
+var watched = []string{"apis", "cmd/provider-finops", "internal", "migrations", "package", "cluster/install", "go.mod", "go.sum"}
 
 // A tree is the state of the watched files.
 type tree map[string]stamp

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/cluster/internal/project"
 )
 
 func write(t *testing.T, root, name, text string) {
@@ -32,6 +34,11 @@ func TestChanged(t *testing.T) {
 			reason: "Modified content is detected.",
 			change: func(t *testing.T, root string) { write(t, root, "internal/a.go", "package other") },
 			want:   []string{"internal/a.go"},
+		},
+		"MainPackage": {
+			reason: "The main package of the program that is built is watched.",
+			change: func(t *testing.T, root string) { write(t, root, "cmd/"+project.ProviderName+"/a.go", "package main") },
+			want:   []string{"cmd/provider-finops/a.go"},
 		},
 		"SameSize": {
 			reason: "A new modification time is detected.",
