@@ -94,7 +94,7 @@ func TestConformanceGoInstall(t *testing.T) {
 			t.Error("the run succeeded")
 		}
 		wantMatch(t, string(out), `(?s)\n1 passed, 1 failed\n.*plans/plan-b.*got 42 micros`)
-		wantMatch(t, string(out), `=== plans/plan-b\nthe full output is in \S+/plans-plan-b.log\n--- FAILED`)
+		wantMatch(t, string(out), `=== plans/plan-b\nthe full output is in /.+/my platform/_output/reports/controlplane/plans-plan-b\.log\n--- FAILED`)
 		wantMatch(t, user.run(t, "cat", "_output/reports/controlplane/plans-plan-b.log"), `(?s)got 42 micros.*\| 100\n`)
 	})
 }
