@@ -30,17 +30,15 @@ func NewServer(t testing.TB) *Server {
 		t.Fatal(err)
 	}
 	// envtest keeps explicitly set directories when a component stops.
-	env.ControlPlane = envtest.ControlPlane{
-		APIServer: &envtest.APIServer{CertDir: t.TempDir()},
-		Etcd:      &envtest.Etcd{DataDir: t.TempDir()},
-	}
+	env.ControlPlane.APIServer = &envtest.APIServer{CertDir: t.TempDir()}
+	etcdDir := t.TempDir()
 	s := &Server{t: t, env: env}
 	t.Cleanup(func() {
 		if err := s.env.Stop(); err != nil {
 			t.Errorf("cannot stop the dedicated API server: %v", err)
 		}
 	})
-	if _, err := s.env.Start(); err != nil {
+	if err := startFromTemplate(env, etcdDir); err != nil {
 		t.Fatalf("cannot start a dedicated API server: %v", err)
 	}
 	return s

@@ -6,6 +6,9 @@
 // with [Namespace]. Tests of cluster-wide state, such as the PriceBook election,
 // must not run in parallel.
 //
+// Every server starts from a copy of one etcd data directory, which is prepared on
+// first use and kept in the user's cache.
+//
 // The binaries come from KUBEBUILDER_ASSETS or, if that is unset, from the
 // harness. The user's kubeconfig is never read.
 package apitest

@@ -2,6 +2,7 @@ package apitest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -128,11 +129,12 @@ func startShared() (*envtest.Environment, error) {
 	for name, value := range server.flags {
 		env.ControlPlane.GetAPIServer().Configure().Append(name, value)
 	}
-	if _, err := env.Start(); err != nil {
-		if stopErr := env.Stop(); stopErr != nil {
-			err = fmt.Errorf("%w (and cannot stop it: %w)", err, stopErr)
-		}
-		return nil, err
+	etcdDir, err := os.MkdirTemp("", "apitest-etcd-")
+	if err != nil {
+		return nil, fmt.Errorf("cannot create a directory for etcd: %w", err)
+	}
+	if err := startFromTemplate(env, etcdDir); err != nil {
+		return nil, errors.Join(err, stopAndRemove(env, etcdDir))
 	}
 
 	return env, nil
@@ -167,9 +169,16 @@ func stop() error {
 	if server.env == nil {
 		return nil
 	}
-	err := server.env.Stop()
+	err := stopAndRemove(server.env, server.env.ControlPlane.Etcd.DataDir)
 	server.env = nil
-	if err != nil {
+
+	return err
+}
+
+// stopAndRemove stops env and removes etcd's data, which envtest keeps if it did not
+// create the directory.
+func stopAndRemove(env *envtest.Environment, etcdDir string) error {
+	if err := errors.Join(env.Stop(), os.RemoveAll(etcdDir)); err != nil {
 		return fmt.Errorf("cannot stop the API server: %w", err)
 	}
 
