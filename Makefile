@@ -131,7 +131,7 @@ $(addprefix timed-,$(TEST_TARGETS)): harness
 MODULE   := .
 PACKAGES := ./...
 
-# Tests spend much of their time waiting for servers, so small machines run two packages per CPU.
+# Tests spend much of their time waiting for servers, so small machines run two per CPU.
 TEST_JOBS ?= $(shell n=$$(getconf _NPROCESSORS_ONLN); echo $$((n < 4 ? 2 * n : n)))
 
 # Less garbage collection saves a fifth of the servers' and the linker's CPU time.
@@ -150,9 +150,10 @@ test-go: harness ## Run the Go tests of one module (MODULE=dir, PACKAGES=./pkg).
 test-harness: harness
 	@$(call each,$(filter-out .,$(MODULES)),$(MAKE) --no-print-directory test-go MODULE=$$each PACKAGES=./...)
 
+# Each concurrent test case has a control plane, which takes CPU time to start and while it is idle.
 .PHONY: test-kuttl
 test-kuttl: harness
-	@$(HARNESS) e2e --on=controlplane --skip-labels=slow --parallel=6
+	@$(HARNESS) e2e --on=controlplane --skip-labels=slow --parallel=$$(($(TEST_JOBS) < 6 ? $(TEST_JOBS) : 6))
 
 .PHONY: test-node
 test-node: harness
