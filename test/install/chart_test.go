@@ -168,6 +168,24 @@ func TestChartBillsAllNamespaces(t *testing.T) {
 	}
 }
 
+// null removes a value, as with "helm upgrade --reuse-values" from an older chart.
+func TestChartReservesPricesAndCollectors(t *testing.T) {
+	const name = "finops-operator-prices-and-collectors"
+	for values, want := range map[string]struct{ policy, lastArg string }{
+		"tenantIsolation.reservePricesAndCollectors=null,tenantIsolation.costJobNamespaces=null": {name, "--costjob-namespaces=billing"},
+
+		"tenantIsolation.costJobNamespaces={a,billing}":    {name, "--costjob-namespaces=billing,a"},
+		"tenantIsolation.enabled=false":                    {"absent", "--costjob-namespaces=billing"},
+		"tenantIsolation.reservePricesAndCollectors=false": {"absent", "--costjob-namespaces=*"},
+	} {
+		o := render(t, "--namespace=billing", "--set="+values)
+		equal(t, values, want.lastArg, o.get(t, deployment, "{..args[-1]}"))
+		for _, kind := range []string{"ValidatingAdmissionPolicy/", "ValidatingAdmissionPolicyBinding/"} {
+			equal(t, values, want.policy, o.get(t, kind+name, "{.metadata.name}"))
+		}
+	}
+}
+
 func TestChartRejectsInvalidValues(t *testing.T) {
 	for values, want := range map[string]string{
 		"database.secret=db":                  "'secret' not allowed",

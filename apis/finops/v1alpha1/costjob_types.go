@@ -21,6 +21,15 @@ const (
 	LabelCostJobType = "finops.stakater.com/costjob-type"
 )
 
+const (
+	// TypeNamespaceAllowed is False on a CostJob in a namespace into which the controller writes
+	// no credentials, and otherwise absent.
+	TypeNamespaceAllowed = "NamespaceAllowed"
+
+	// ReasonNamespaceNotAllowed means that the namespace is not in --costjob-namespaces.
+	ReasonNamespaceNotAllowed = "NamespaceNotAllowed"
+)
+
 // MaxExecutionHistory is how many execution records a CostJob keeps.
 const MaxExecutionHistory = 10
 

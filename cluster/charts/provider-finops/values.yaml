@@ -94,7 +94,7 @@ billAllNamespaces:
   # Install an Offering of the built-in meters at the PriceBook's rates, and a
   # SubscriptionSet that subscribes every namespace to it. Disabling it ends no Subscription.
   enabled: false
-  # Limits the namespaces, for example {matchLabels: {stakater.com/tenant: acme}}.
+  # Limits the namespaces, for example {matchLabels: {finops.stakater.com/account: acme}}.
   namespaceSelector: {}
 
 certManager:
@@ -105,8 +105,14 @@ certManager:
   issuerRef: {}
 
 tenantIsolation:
-  # Install the ValidatingAdmissionPolicies that restrict tenants' Subscriptions.
+  # Install the ValidatingAdmissionPolicies that restrict tenants.
   enabled: true
+  # Reserve PriceBooks, Offerings, CostJobs and FinOpsProviders for the platform, and write
+  # credentials only into the release namespace and costJobNamespaces. The second part also
+  # applies without the policies. If false, any user who can create a CostJob gets the credentials.
+  reservePricesAndCollectors: true
+  # Further namespaces whose CostJobs get the database's credentials.
+  costJobNamespaces: []
 
 billingAPI:
   # Let tenants read their bills with "kubectl finops" and a kubeconfig. While none of

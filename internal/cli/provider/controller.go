@@ -142,6 +142,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 			ImagePullSecrets: env.imagePullSecrets,
 			PodName:          ownPodName(getenv),
 			SecretMounts:     env.secretMounts,
+			SecretNamespaces: f.secretNamespaces(ownNamespace(getenv)),
 			PostgresDSN:      env.postgresDSN,
 			OpenCostURL:      env.openCostURL,
 			OpenCostToken:    env.openCostAuth.Token,

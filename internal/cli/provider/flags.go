@@ -67,6 +67,7 @@ type flags struct {
 	poll             time.Duration
 	maxReconcileRate int
 
+	costJobNamespaces          string
 	priceBookNamespaces        string
 	openCostRestartMinInterval time.Duration
 
@@ -122,6 +123,7 @@ func (f *flags) bind() *flag.FlagSet {
 	set.DurationVar(&f.poll, "poll", 10*time.Minute, "requeue interval for objects that are up to date")
 	set.IntVar(&f.maxReconcileRate, "max-reconcile-rate", defaultReconcileRate, "maximum reconciles per second across all controllers")
 
+	set.StringVar(&f.costJobNamespaces, "costjob-namespaces", "finops-operator-system", "comma-separated namespaces, besides the controller's, whose CostJobs get Secrets with its credentials; * allows all")
 	set.StringVar(&f.priceBookNamespaces, "pricebook-namespaces", "", "comma-separated namespaces whose PriceBooks can become active (default: all)")
 	set.DurationVar(&f.openCostRestartMinInterval, "opencost-restart-min-interval", 0, "minimum interval between OpenCost restarts; values below 1s mean 1s")
 
@@ -180,6 +182,18 @@ func (f *flags) accountLimit() int {
 	return f.maxAccounts
 }
 
+// everyNamespace lifts the limit of --costjob-namespaces.
+const everyNamespace = "*"
+
+// secretNamespaces returns the namespaces that get credentials, or nil for all. own is the
+// controller's. It is included even if empty, so that an empty flag does not mean all.
+func (f *flags) secretNamespaces(own string) []string {
+	if f.costJobNamespaces == everyNamespace {
+		return nil
+	}
+	return append(splitNames(f.costJobNamespaces), own)
+}
+
 // guard returns the policy selected by --offering-guard.
 func (f *flags) guard() offer.Guard {
 	if f.offeringGuard == guardReady {
@@ -206,6 +220,9 @@ func (f *flags) check(set *flag.FlagSet) []error {
 		errs = append(errs, fmt.Errorf("--webhook-bind-address must be an address such as :9443: %w", err))
 	}
 	errs = append(errs, checkNamespaces("--pricebook-namespaces", splitNames(f.priceBookNamespaces))...)
+	if f.costJobNamespaces != everyNamespace {
+		errs = append(errs, checkNamespaces("--costjob-namespaces", splitNames(f.costJobNamespaces))...)
+	}
 	if f.offeringGuard != guardAll && f.offeringGuard != guardReady {
 		errs = append(errs, fmt.Errorf("--offering-guard must be %s or %s, not %q", guardAll, guardReady, f.offeringGuard))
 	}

@@ -159,3 +159,29 @@ func TestAccountLimit(t *testing.T) {
 		t.Errorf("a negative limit: got %v, want an error that names the range", err)
 	}
 }
+
+func TestCostJobNamespaces(t *testing.T) {
+	for name, tc := range map[string]struct {
+		args    []string
+		own     string
+		want    []string
+		invalid bool
+	}{
+		"UnderCrossplane":    {own: "crossplane-system", want: []string{"finops-operator-system", "crossplane-system"}},
+		"ReplacesTheDefault": {args: []string{"--costjob-namespaces=a, b"}, own: "billing", want: []string{"a", "b", "billing"}},
+		"EmptyIsNotAll":      {args: []string{"--costjob-namespaces="}, want: []string{""}},
+		"All":                {args: []string{"--costjob-namespaces=*"}, own: "billing"},
+		"Glob":               {args: []string{"--costjob-namespaces=team-*"}, invalid: true},
+	} {
+		f, err := parse(tc.args, io.Discard)
+		if (err != nil) != tc.invalid {
+			t.Errorf("%s: got error %v, want one: %t", name, err, tc.invalid)
+		}
+		if err != nil {
+			continue
+		}
+		if diff := cmp.Diff(tc.want, f.secretNamespaces(tc.own)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

@@ -59,7 +59,7 @@ func TestConformanceCollectorsVerifyPrivateCAs(t *testing.T) {
 		fmt.Sprintf(`COLLECTOR_SECRET_MOUNTS=[{"secretName":"files","mountPath":%q}]`, dir),
 		"OPENCOST_CONNECTION_STRING=" + opencost.URL, "OPENCOST_CA_FILE=" + dir + "/opencost.crt", "OPENCOST_BEARER_TOKEN_FILE=" + dir + "/token",
 		"OPENCOST_DEPLOYMENT_NAME=opencost", "OPENCOST_DEPLOYMENT_NAMESPACE=" + ns, "OPERATOR_IMAGE=finops:v1",
-	}), "--skipDBConnection", "--health-probe-bind-address=0", clockOffsetFlag(t, soonAfter))
+	}), "--skipDBConnection", "--costjob-namespaces="+ns, "--health-probe-bind-address=0", clockOffsetFlag(t, soonAfter))
 
 	for _, j := range []*v1alpha1.CostJob{allocations, charges} {
 		if p := g.startPod(j, common); p.exitCode() != 0 {

@@ -20,6 +20,9 @@ These return "true" or nothing. They accept the values of an older chart, which
 {{- define "finops.hasOpenCost" -}}
 {{ if dig "enabled" true .Values.opencost }}true{{ end }}
 {{- end }}
+{{- define "finops.reservesPrices" -}}
+{{ if dig "reservePricesAndCollectors" true .Values.tenantIsolation }}true{{ end }}
+{{- end }}
 {{- define "finops.hasPrometheus" -}}
 {{ if or (.Values.prometheus).url (.Values.prometheus).existingSecret }}true{{ end }}
 {{- end }}

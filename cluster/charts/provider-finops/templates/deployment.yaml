@@ -19,6 +19,10 @@
   {{- fail (printf "webhookPort %d is taken: the probes use 8081 and the metrics 8443" $webhookPort) }}
 {{- end }}
 {{- $maxAccounts := dig "maxAccounts" 1000 (.Values.metrics | default dict) | int }}
+{{- $costJobNamespaces := "*" }}
+{{- if include "finops.reservesPrices" . }}
+  {{- $costJobNamespaces = prepend (.Values.tenantIsolation.costJobNamespaces | default list) .Release.Namespace | uniq | join "," }}
+{{- end }}
 {{- $mounts := list }}
 {{- with $database.tlsSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/postgres") }}{{ end }}
 {{- with $opencost.caSecret }}{{ $mounts = append $mounts (dict "secretName" . "mountPath" "/etc/finops/opencost") }}{{ end }}
@@ -72,6 +76,9 @@ spec:
             - --webhook-bind-address=:{{ $webhookPort }}
             {{- if ne $maxAccounts 1000 }}{{/* Passing the default would export amounts despite --metrics-secure=false. */}}
             - --metrics-max-accounts={{ $maxAccounts }}
+            {{- end }}
+            {{- if ne $costJobNamespaces "finops-operator-system" }}{{/* The default. */}}
+            - --costjob-namespaces={{ $costJobNamespaces }}
             {{- end }}
             {{- with .Values.extraArgs }}{{ toYaml . | nindent 12 }}{{ end }}
           env:

@@ -1,3 +1,8 @@
 {{- if .Values.tenantIsolation.enabled }}
-{{ include "finops.render" (list . "install/tenant-isolation/*.yaml") }}
+{{- range include "finops.load" (list . "install/tenant-isolation/*.yaml") | fromJsonArray }}
+{{- if or (include "finops.reservesPrices" $) (ne .metadata.name "finops-operator-prices-and-collectors") }}
+---
+{{ toYaml . }}
+{{- end }}
+{{- end }}
 {{- end }}

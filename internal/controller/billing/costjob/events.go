@@ -7,6 +7,7 @@ import (
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"github.com/crossplane/crossplane-runtime/v2/pkg/event"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
@@ -18,6 +19,7 @@ const (
 	reasonNameConflict          event.Reason = "NameConflict"
 	reasonImageMissing          event.Reason = "OperatorImageMissing"
 	reasonAccountElsewhere      event.Reason = "ServiceAccountElsewhere"
+	reasonCredentialsWithheld   event.Reason = "CredentialsWithheld"
 	reasonRunSilent             event.Reason = "RunSilent"
 	reasonSecretMissing         event.Reason = "MountedSecretMissing"
 	reasonSecretNotAdopted      event.Reason = "SecretNotAdopted"
@@ -45,6 +47,14 @@ func (e *external) reportConfigError(j *v1alpha1.CostJob, err error) {
 		return
 	}
 	e.record.Event(j, event.Warning(r.reason, r))
+}
+
+// warn sets a condition to False, and records an event if its message changed.
+func (e *external) warn(j *v1alpha1.CostJob, condition string, reason event.Reason, problem error) {
+	if c := apimeta.FindStatusCondition(j.Status.Conditions, condition); c == nil || c.Message != problem.Error() {
+		e.record.Event(j, event.Warning(reason, problem))
+	}
+	j.Report(metav1.Condition{Type: condition, Status: metav1.ConditionFalse, Reason: string(reason), Message: problem.Error()})
 }
 
 func intervalNotRecognised(j *v1alpha1.CostJob, schedule string) event.Event {

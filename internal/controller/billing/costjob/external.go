@@ -53,6 +53,7 @@ func (e *external) Observe(ctx context.Context, j *v1alpha1.CostJob) (managed.Ex
 		return managed.ExternalObservation{}, nil // Owned objects are garbage collected.
 	}
 
+	e.reportNamespace(j)
 	var err error
 	if e.next, err = e.gather(ctx, j); err != nil {
 		e.reportConfigError(j, err)

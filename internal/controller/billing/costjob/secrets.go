@@ -106,6 +106,9 @@ func (s Settings) secrets(j *v1alpha1.CostJob) []*corev1.Secret {
 // resourceVersion. It bypasses the cache, which would hold every Secret of the
 // cluster.
 func (e *external) planSecrets(ctx context.Context, j *v1alpha1.CostJob, p *plan) error {
+	if !e.settings.allows(j.Namespace) {
+		return e.requireSecrets(ctx, j)
+	}
 	for _, wanted := range e.settings.secrets(j) {
 		if err := controllerutil.SetControllerReference(j, wanted, e.client.Scheme()); err != nil {
 			return errors.Wrap(err, "cannot set the owner of the Secret")

@@ -10,7 +10,6 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	kerrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
@@ -49,10 +48,10 @@ func (e *external) dataSource(ctx context.Context, j *v1alpha1.CostJob, current 
 		return "", errors.Wrap(err, "cannot derive "+dataSourceVariable)
 	case transient: // Keep the condition until the next reconcile.
 	case err != nil && set == "":
-		e.warnOfDataSource(j, reasonDataSourceUnknown, fmt.Errorf("assuming data source %q; set %s on the controller: %w",
+		e.warn(j, typeDataSourceVerified, reasonDataSourceUnknown, fmt.Errorf("assuming data source %q; set %s on the controller: %w",
 			cmp.Or(source, string(collection.SourcePrometheus)), dataSourceVariable, err))
 	case err == nil && source != string(derived):
-		e.warnOfDataSource(j, reasonDataSourceMismatch, fmt.Errorf(
+		e.warn(j, typeDataSourceVerified, reasonDataSourceMismatch, fmt.Errorf(
 			"%s is %q, but Deployment %s/%s uses %q: CPU of pods that run for part of an hour is billed incorrectly; unset or correct the variable on the controller",
 			dataSourceVariable, set, installation.Namespace, installation.Deployment, derived))
 	default:
@@ -60,12 +59,4 @@ func (e *external) dataSource(ctx context.Context, j *v1alpha1.CostJob, current 
 	}
 
 	return source, nil
-}
-
-// warnOfDataSource sets the condition, and records an event if it changed.
-func (e *external) warnOfDataSource(j *v1alpha1.CostJob, reason event.Reason, problem error) {
-	if c := apimeta.FindStatusCondition(j.Status.Conditions, typeDataSourceVerified); c == nil || c.Message != problem.Error() {
-		e.record.Event(j, event.Warning(reason, problem))
-	}
-	j.Report(metav1.Condition{Type: typeDataSourceVerified, Status: metav1.ConditionFalse, Reason: string(reason), Message: problem.Error()})
 }

@@ -46,6 +46,9 @@ type Settings struct {
 	// SecretMounts are added to every pod.
 	SecretMounts []SecretMount
 
+	// SecretNamespaces are those into which credentials are copied. Empty means all namespaces.
+	SecretNamespaces []string
+
 	// PostgresDSN is copied into each CostJob's Secret.
 	PostgresDSN string
 
