@@ -20,3 +20,5 @@ metadata:
   labels:
     # Charges are grouped by this label's value at the time of the charge.
     stakater.com/tenant: acme
+    # For the selector of a BillingAccount. Only the platform can set this label.
+    finops.stakater.com/account: acme

@@ -5,14 +5,14 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: {{.}}
-  labels: {stakater.com/tenant: {{$t.Name}}}
+  labels: {finops.stakater.com/account: {{$t.Name}}, stakater.com/tenant: {{$t.Name}}}
 {{- end}}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: BillingAccount
 metadata: {name: {{.Name}}}
 spec:
-  namespaceSelector: {matchLabels: {stakater.com/tenant: {{.Name}}}}
+  namespaceSelector: {matchLabels: {finops.stakater.com/account: {{.Name}}}}
   billTo:
     name: {{.Company}}
     address: [{{.Address}}]

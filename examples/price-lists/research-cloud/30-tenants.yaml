@@ -4,14 +4,14 @@ metadata:
   name: genome-lab
 spec:
   namespaceSelector:
-    matchLabels: {stakater.com/tenant: genome-lab}
+    matchLabels: {finops.stakater.com/account: genome-lab}
   billTo: {name: Genome Lab}
 ---
 apiVersion: v1
 kind: Namespace
 metadata:
   name: genome
-  labels: {stakater.com/tenant: genome-lab}
+  labels: {finops.stakater.com/account: genome-lab, stakater.com/tenant: genome-lab}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
@@ -29,7 +29,7 @@ metadata:
   name: climate-lab
 spec:
   namespaceSelector:
-    matchLabels: {stakater.com/tenant: climate-lab}
+    matchLabels: {finops.stakater.com/account: climate-lab}
   billTo: {name: Climate Lab}
   # The credit excludes GPUs. To let it expire, add its last month, such as until: 2027-01.
   credits:
@@ -39,7 +39,7 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: climate
-  labels: {stakater.com/tenant: climate-lab}
+  labels: {finops.stakater.com/account: climate-lab, stakater.com/tenant: climate-lab}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription

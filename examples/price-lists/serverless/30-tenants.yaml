@@ -4,14 +4,14 @@ metadata:
   name: postcards
 spec:
   namespaceSelector:
-    matchLabels: {stakater.com/tenant: postcards}
+    matchLabels: {finops.stakater.com/account: postcards}
   billTo: {name: Example Postcards SAS}
 ---
 apiVersion: v1
 kind: Namespace
 metadata:
   name: postcards-api
-  labels: {stakater.com/tenant: postcards}
+  labels: {finops.stakater.com/account: postcards, stakater.com/tenant: postcards}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
@@ -27,7 +27,7 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: postcards-jobs
-  labels: {stakater.com/tenant: postcards}
+  labels: {finops.stakater.com/account: postcards, stakater.com/tenant: postcards}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription

@@ -4,20 +4,20 @@ metadata:
   name: bakery
 spec:
   namespaceSelector:
-    matchLabels: {stakater.com/tenant: bakery}
+    matchLabels: {finops.stakater.com/account: bakery}
   billTo: {name: Example Bakery AG}
 ---
 apiVersion: v1
 kind: Namespace
 metadata:
   name: bakery-shop
-  labels: {stakater.com/tenant: bakery}
+  labels: {finops.stakater.com/account: bakery, stakater.com/tenant: bakery}
 ---
 apiVersion: v1
 kind: Namespace
 metadata:
   name: bakery-test
-  labels: {stakater.com/tenant: bakery}
+  labels: {finops.stakater.com/account: bakery, stakater.com/tenant: bakery}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription
@@ -36,7 +36,7 @@ metadata:
   name: dairy
 spec:
   namespaceSelector:
-    matchLabels: {stakater.com/tenant: dairy}
+    matchLabels: {finops.stakater.com/account: dairy}
   billTo: {name: Example Dairy AG}
   discounts:
     - {id: contract, percent: "10"}
@@ -45,13 +45,13 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: dairy-shop
-  labels: {stakater.com/tenant: dairy}
+  labels: {finops.stakater.com/account: dairy, stakater.com/tenant: dairy}
 ---
 apiVersion: v1
 kind: Namespace
 metadata:
   name: dairy-test
-  labels: {stakater.com/tenant: dairy}
+  labels: {finops.stakater.com/account: dairy, stakater.com/tenant: dairy}
 ---
 apiVersion: finops.stakater.com/v1alpha1
 kind: Subscription

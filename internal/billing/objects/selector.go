@@ -29,7 +29,7 @@ func Selects(s *metav1.LabelSelector) func(map[string]string) bool {
 
 func validateNamespaceSelector(s *metav1.LabelSelector) error {
 	errs := metavalidation.ValidateLabelSelector(s, metavalidation.LabelSelectorValidationOptions{}, field.NewPath("spec", "namespaceSelector"))
-	return withExample(errs, "{matchLabels: {stakater.com/tenant: acme}} or {matchExpressions: [{key: tier, operator: In, values: [gold]}]}")
+	return withExample(errs, "{matchLabels: {finops.stakater.com/account: acme}} or {matchExpressions: [{key: finops.stakater.com/tier, operator: In, values: [gold]}]}")
 }
 
 // withExample returns one of errs, always the same although maps are validated in random order.

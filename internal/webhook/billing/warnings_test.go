@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -85,7 +86,30 @@ func TestAdmissionWarnings(t *testing.T) {
 	expect("new PriceBook", f.Create(ctx, b), "RateRoundedToZero", "ActiveMarkerIgnored")
 	b.Status.Active = true
 	expect("status write", f.Status().Update(ctx, b))
+	// The API server first admits a patch against its watch cache. This read waits for that cache.
+	expect("cached read", f.Get(ctx, client.ObjectKeyFromObject(b), b, &client.GetOptions{Raw: &metav1.GetOptions{ResourceVersion: b.ResourceVersion}}))
 	expect("PriceBook edit", f.mergePatch(t, b, `{"spec":{"currency":"JPY","rates":{"cpuHour":"4"}}}`), "CurrencyChanged", "LargeRateChange")
+
+	// The namespace's usage is billed in yen.
+	account := &v1alpha1.BillingAccount{Spec: v1alpha1.BillingAccountSpec{Credits: []v1alpha1.Credit{{ID: "starter", Amount: "5", Currency: "JPY"}}}}
+	account.Name = f.ns
+	account.Spec.NamespaceSelector.MatchLabels = map[string]string{"kubernetes.io/metadata.name": f.ns}
+	expect("new account", f.Create(ctx, account.DeepCopy(), client.DryRunAll))
+	account.Spec.Credits[0].Currency = "USD"
+	expect("credit in dollars", f.Create(ctx, account.DeepCopy(), client.DryRunAll), "TermCurrencyNotBilled")
+	dollars := newOffering(f.ns, "dollars")
+	dollars.Spec.Pricing.SubscriptionFee = &v1alpha1.SubscriptionFee{TickAlignment: "ActivatedAt", Period: "24h", PriceMicros: 1e6, Currency: "USD"}
+	expect("fee in dollars", errors.Join(f.Create(ctx, dollars), f.Create(ctx, newSubscription(f.ns, "dollars", "dollars")), f.Create(ctx, account.DeepCopy(), client.DryRunAll)))
+	account.Spec.Credits = nil
+	account.Spec.NamespaceSelector.MatchLabels = map[string]string{"stakater.com/tenant": "acme"}
+	expect("account by a tenant's label", f.Create(ctx, account.DeepCopy(), client.DryRunAll), "SelectorNotReserved")
+	set := &v1alpha1.SubscriptionSet{}
+	set.Name = f.ns
+	set.Spec.Template.Spec.OfferingRef = v1alpha1.ObjectReference{Namespace: f.ns, Name: "cpu"}
+	expect("set of all namespaces", f.Create(ctx, set.DeepCopy(), client.DryRunAll))
+	set.Spec.NamespaceSelector = account.Spec.NamespaceSelector
+	expect("set by a tenant's label", f.Create(ctx, set, client.DryRunAll), "SelectorNotReserved")
+
 	expect("deletion", f.Delete(ctx, b))
 
 	files, err := filepath.Glob("../../../examples/*/*.yaml")

@@ -73,6 +73,7 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	warnings := admission.HandlerFunc(admitWithWarnings)
 
 	dates := endDates{clock: s.Clock, live: mgr.GetAPIReader()}
+	contracts := contractWarnings{live: mgr.GetAPIReader(), clock: s.Clock}
 	server := mgr.GetWebhookServer()
 	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
 	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(dates.wrap(warnOverlaps(mgr.GetClient(), subscriptions.handler())))})
@@ -80,7 +81,7 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	// A recovered panic would reject the request, whereas a failed call is ignored.
 	server.Register(PriceBookPath, &admission.Webhook{Handler: &priceBooks{live: mgr.GetAPIReader(), clock: s.Clock}, RecoverPanic: new(bool)})
 	server.Register(WarningsPath, &admission.Webhook{
-		Handler: checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings))), RecoverPanic: new(bool),
+		Handler: contracts.wrap(checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)))), RecoverPanic: new(bool),
 	})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {
