@@ -23,6 +23,16 @@ import (
 // its output.
 func plugin(t *testing.T, code int, dsn, clusterID, args string) string {
 	t.Helper()
+	stdout, stderr := pluginStreams(t, code, dsn, clusterID, args)
+	if code != 0 {
+		return stdout + stderr
+	}
+	return strings.ReplaceAll(stdout, "\r", "")
+}
+
+// pluginStreams is like plugin, but returns standard output and standard error.
+func pluginStreams(t *testing.T, code int, dsn, clusterID, args string) (out, warnings string) {
+	t.Helper()
 	var stdout, stderr strings.Builder
 	got := billing.Run(t.Context(), strings.Fields(args+" --database"), billing.Environment{
 		Getenv: func(name string) string {
@@ -34,10 +44,7 @@ func plugin(t *testing.T, code int, dsn, clusterID, args string) string {
 	if got != code {
 		t.Fatalf("%s: exit code %d, want %d\n%s%s", args, got, code, &stdout, &stderr)
 	}
-	if code != 0 {
-		return stdout.String() + stderr.String()
-	}
-	return strings.ReplaceAll(stdout.String(), "\r", "")
+	return stdout.String(), stderr.String()
 }
 
 // A member is a server with the guide's roles and the provider's schema.
@@ -236,6 +243,19 @@ func TestFleet(t *testing.T) {
 			}
 		}
 		wantText(t, `BillingAccount "acme" not found`, run(1, "bill --fleet=eu-1 --account acme"))
+
+		for command, repeated := range map[string]bool{
+			"bill --fleet --period 2027-01": true, "diff 2026-12 2027-01 --fleet": true, "statements --fleet=eu-3,us-4": true,
+			"export --fleet=eu-3,us-4 --period 2027-01 --account acme": true,
+			"bill --fleet --period 2026-12":                            false, "bill --fleet=eu-1,us-4": false, "bill --fleet --account globex": false,
+		} {
+			_, warnings := pluginStreams(t, 0, hub, "", command)
+			for _, commitment := range []string{"a minimum", "a credit", "a pooled allowance"} {
+				if strings.Contains(warnings, "BillingAccount acme has "+commitment+" in the clusters eu-3, us-4") != repeated {
+					t.Errorf("%s: want a warning of %s: %t, got %q", command, commitment, repeated, warnings)
+				}
+			}
+		}
 	})
 
 	t.Run("nothing counts twice", func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -39,7 +40,8 @@ type session struct {
 	clusters []Cluster
 }
 
-func (s Selection) read(ctx context.Context, read func(session) error) error {
+// read calls read for a report on a range of months.
+func (s Selection) read(ctx context.Context, months contract.Months, read func(session) error) error {
 	return s.Hub.read(ctx, func(tx pgx.Tx) error {
 		all, err := readClusters(ctx, tx)
 		if err != nil {
@@ -54,6 +56,9 @@ func (s Selection) read(ctx context.Context, read func(session) error) error {
 			return err
 		}
 		if selected.clusters, err = selected.withAccount(ctx); err != nil {
+			return err
+		}
+		if err := selected.warnOfRepetitions(ctx, months, s.Warn); err != nil {
 			return err
 		}
 		return read(selected)
@@ -141,7 +146,7 @@ func (s session) snapshot(ctx context.Context, c Cluster) (*store.Snapshot, erro
 // GroupedBill returns the entries of all selected clusters grouped by q.By. The summary's
 // cluster is the comma-separated list of their names.
 func (s Selection) GroupedBill(ctx context.Context, q report.Query) (b report.GroupedBill, err error) {
-	err = s.read(ctx, func(session session) (err error) {
+	err = s.read(ctx, monthsOf(q.Period), func(session session) (err error) {
 		b, err = session.groupedBill(ctx, q)
 		return err
 	})
@@ -186,7 +191,7 @@ func (s session) groupedBill(ctx context.Context, q report.Query) (report.Groupe
 
 // Diff compares two periods by keys.
 func (s Selection) Diff(ctx context.Context, c report.Comparison) (diff bill.Diff, err error) {
-	err = s.read(ctx, func(session session) (err error) {
+	err = s.read(ctx, monthsOf(c.Before, c.After), func(session session) (err error) {
 		diff, err = c.Diff(func(q report.Query) (report.GroupedBill, error) { return session.groupedBill(ctx, q) })
 		return err
 	})
@@ -198,7 +203,7 @@ func (s Selection) Diff(ctx context.Context, c report.Comparison) (diff bill.Dif
 func (s Selection) Statements(ctx context.Context, f statements.Filter) (all []statement.Statement, lastClosed bill.Month, err error) {
 	f.Account = s.Account
 	all = []statement.Statement{}
-	err = s.read(ctx, func(session session) error {
+	err = s.read(ctx, contract.Months{From: f.Month, Until: f.Month}, func(session session) error {
 		if err := session.refuseSharedIDs(); err != nil {
 			return err
 		}
@@ -266,7 +271,7 @@ func (s Selection) Export(ctx context.Context, q export.Request, w io.Writer) (r
 	if err != nil {
 		return 0, err
 	}
-	err = s.read(ctx, func(session session) error {
+	err = s.read(ctx, contract.Months{From: q.Month, Until: q.Month}, func(session session) error {
 		if err := session.refuseSharedIDs(); err != nil {
 			return err
 		}

@@ -101,6 +101,8 @@ func Close(ctx context.Context, db *store.Store, q CloseRequest) (CloseResult, e
 		}
 		d.checkPrintable()
 		d.checkUnbilled(ctx, snap)
+		d.checkOtherClusters(ctx, snap)
+		d.checkCreditCurrencies()
 		result.Statements = d.statements
 		result.Idle = d.idle.report()
 		result.Warnings = d.warnings
