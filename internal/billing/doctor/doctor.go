@@ -91,6 +91,10 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"close", "schema", c.lastMonth},
 		{"double-billing", "schema", c.doubleBilling},
 		{"cannot-bill", "crds", c.cannotBill},
+		{"isolation", "crds", c.isolation},
+		{"selectors", "crds", c.selectors},
+		{"currencies", "crds", c.currencies},
+		{"shared-contracts", "schema", c.sharedContracts},
 	}
 	checks := make([]Check, len(steps))
 	passed := map[string]bool{"": true}

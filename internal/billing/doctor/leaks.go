@@ -96,7 +96,6 @@ func leakCheck(summary unbilled.Summary, status Status, remedy string, texts ...
 
 // cannotBill names the Subscriptions that charge nothing, or not the usage they are meant to.
 func (c *checker) cannotBill(ctx context.Context) Check {
-	const shown = 20
 	all, err := c.subscriptions()
 	if err != nil {
 		return unreadable(err)
@@ -120,7 +119,7 @@ func (c *checker) cannotBill(ctx context.Context) Check {
 	}
 	var texts []string
 	for _, cause := range slices.Sorted(maps.Keys(byCause)) {
-		texts = append(texts, cause+": "+unbilled.Abridge(byCause[cause], shown))
+		texts = append(texts, cause+": "+unbilled.Abridge(byCause[cause], maxNamed))
 	}
 	return newCheck(Warn, "Run kubectl describe on each Subscription, and correct its offeringRef, usageSources or quantities.", "%s", strings.Join(texts, "; "))
 }

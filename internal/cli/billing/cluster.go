@@ -2,6 +2,8 @@ package billing
 
 import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -11,7 +13,7 @@ import (
 
 // cluster returns a client for the cluster that kubectl's flags select.
 func (o *options) cluster() (client.Client, error) {
-	return plugin.Client(o.kube, v1alpha1.AddToScheme, admissionv1.AddToScheme)
+	return plugin.Client(o.kube, v1alpha1.AddToScheme, admissionv1.AddToScheme, corev1.AddToScheme, rbacv1.AddToScheme)
 }
 
 // objectScope returns the namespaces in which to list objects. If no flag decides, it is
