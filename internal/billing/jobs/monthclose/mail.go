@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
@@ -46,7 +45,7 @@ func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 			to = texts(spec.FallbackTo)
 			err = nil
 		}
-		if !slices.Contains(to, d.Destination) {
+		if !delivery.HasAddress(to, d.Destination) {
 			return nil, cmp.Or(err, errNotAddressed)
 		}
 		if unusable != nil {

@@ -82,18 +82,30 @@ func Route(existing []Delivery, destinations, fallback []string) (add, supersede
 	if len(destinations) == 0 {
 		destinations = []string{""}
 	}
-	for _, to := range slices.Compact(slices.Sorted(slices.Values(destinations))) {
-		if !slices.ContainsFunc(existing, func(d Delivery) bool { return d.Destination == to && d.State != Superseded }) {
+	for _, to := range slices.Sorted(slices.Values(Distinct(destinations))) {
+		if !slices.ContainsFunc(existing, func(d Delivery) bool { return SameAddress(d.Destination, to) && d.State != Superseded }) {
 			add = append(add, to)
 		}
 	}
-	for _, d := range existing {
-		if d.State.Open() && !slices.Contains(destinations, d.Destination) {
-			supersede = append(supersede, d.Destination)
-		}
-	}
+	supersede = obsolete(existing, destinations)
 	if has(Delivered) && !has(Pending) && len(supersede) == 0 {
 		return nil, nil
 	}
 	return add, supersede
+}
+
+// obsolete returns the open deliveries that have no current destination, or that of another open one.
+func obsolete(existing []Delivery, destinations []string) (all []string) {
+	var kept []string
+	for _, d := range existing {
+		if !d.State.Open() {
+			continue
+		}
+		if HasAddress(destinations, d.Destination) && !HasAddress(kept, d.Destination) {
+			kept = append(kept, d.Destination)
+			continue
+		}
+		all = append(all, d.Destination)
+	}
+	return all
 }

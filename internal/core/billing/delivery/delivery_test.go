@@ -23,6 +23,8 @@ func TestRoute(t *testing.T) {
 		to, fallback, add, superseded string
 	}{
 		"New":                   {existing: map[string]State{"": Pending}, to: "b a b", fallback: "f", add: "a b", superseded: "-"},
+		"DomainCase":            {existing: map[string]State{"": Pending}, to: "ap@x.test ap@X.test AP@x.test", add: "AP@x.test ap@x.test", superseded: "-"},
+		"DomainCaseEdited":      {existing: map[string]State{"ap@x.test": Delivered, "b@x.test": Pending}, to: "ap@X.test b@X.test"},
 		"NoRecipient":           {existing: map[string]State{"": Failed}},
 		"Fallback":              {existing: map[string]State{"": Failed}, fallback: "f", add: "f", superseded: "-"},
 		"Corrected":             {existing: map[string]State{"a": Delivered, "typo": Failed}, to: "a b", add: "b", superseded: "typo"},
@@ -43,6 +45,14 @@ func TestRoute(t *testing.T) {
 		if diff := cmp.Diff([][]string{list(tc.add), list(tc.superseded)}, [][]string{add, superseded}); diff != "" {
 			t.Errorf("%s: added and superseded: -want, +got:\n%s", name, diff)
 		}
+	}
+}
+
+func TestRouteSupersedesAQueuedSpelling(t *testing.T) {
+	existing := []Delivery{{Destination: "ap@X.test", State: Pending}, {Destination: "ap@x.test", State: Failed}}
+	add, superseded := Route(existing, []string{"ap@x.test", "ap@X.test"}, nil)
+	if diff := cmp.Diff([][]string{nil, {"ap@x.test"}}, [][]string{add, superseded}); diff != "" {
+		t.Errorf("added and superseded: -want, +got:\n%s", diff)
 	}
 }
 

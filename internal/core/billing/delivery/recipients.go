@@ -32,7 +32,7 @@ func (h NamespaceHistory) doubt(n NamespaceRecipients) string {
 	switch {
 	case h.Reused:
 		return "several namespaces have had the name " + n.Name
-	case h.Vacated && slices.ContainsFunc(n.To, func(to string) bool { return !slices.Contains(h.Addresses, to) }):
+	case h.Vacated && slices.ContainsFunc(n.To, func(to string) bool { return !HasAddress(h.Addresses, to) }):
 		return "namespace " + n.Name + " has no active Subscription, so a new address may be its next owner's"
 	}
 	return ""
