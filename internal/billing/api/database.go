@@ -101,6 +101,19 @@ func (d Database) ExplainAccount(ctx context.Context, month bill.Month) (explain
 
 // Statements lists the issued statements.
 func (d Database) Statements(ctx context.Context, f statements.Filter) (StatementList, error) {
+	return d.listStatements(ctx, f, statements.List)
+}
+
+// Drafts lists the statements that closing f.Month would issue now.
+func (d Database) Drafts(ctx context.Context, f statements.Filter) (StatementList, error) {
+	return d.listStatements(ctx, f, func(ctx context.Context, s *store.Snapshot, f statements.Filter) ([]statement.Statement, error) {
+		return statements.Drafts(ctx, s, f, d.Now)
+	})
+}
+
+func (d Database) listStatements(ctx context.Context, f statements.Filter,
+	find func(context.Context, *store.Snapshot, statements.Filter) ([]statement.Statement, error),
+) (StatementList, error) {
 	f.Account = d.Account
 	return readSums(ctx, d, func(s *store.Snapshot) (list StatementList, err error) {
 		last, err := s.LastClosed(ctx)
@@ -108,7 +121,7 @@ func (d Database) Statements(ctx context.Context, f statements.Filter) (Statemen
 			return list, err
 		}
 		list.LastClosed = statement.Optional(last.String())
-		list.Statements, err = statements.List(ctx, s, f)
+		list.Statements, err = find(ctx, s, f)
 		return list, err
 	})
 }

@@ -2,10 +2,12 @@ package api
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -51,6 +53,9 @@ func TestReusedNamespaceName(t *testing.T) {
 	}
 	get := func(namespaceUID, path string) *httptest.ResponseRecorder {
 		h := handlerOf(db.Store)
+		if strings.Contains(path, "draft") {
+			h.Now = func() time.Time { return billingtest.At("2027-03") }
+		}
 		h.Admit = func(context.Context, Route) (store.Scope, func(), error) {
 			return store.Scope{Namespaces: []string{"acme"}, NamespaceUIDs: []string{namespaceUID}}, func() {}, nil
 		}
@@ -58,13 +63,14 @@ func TestReusedNamespaceName(t *testing.T) {
 	}
 
 	for path, want := range map[string]string{
-		"bills":                            `"total":{"EUR":"14000000"}`, // A charge and a correction each of 1, 2 and 4.
-		"bills?by=subscription,day":        "acme/restored",
-		"bills?compare=2027-01":            `"before":{"EUR":"14000000"}`,
-		"statements":                       "default-000003",
-		"statements?number=default-000004": `"total":"8.00"`,
-		"exports?period=2027-01":           "restored-on-a-shared-statement",
-		"exports?period=2027-02":           "acme/new",
+		"bills":                                `"total":{"EUR":"14000000"}`, // A charge and a correction each of 1, 2 and 4.
+		"bills?by=subscription,day":            "acme/restored",
+		"bills?compare=2027-01":                `"before":{"EUR":"14000000"}`,
+		"statements":                           "default-000003",
+		"statements?number=default-000004":     `"total":"8.00"`,
+		"statements?period=2027-02&draft=true": `"total":"8.00"`,
+		"exports?period=2027-01":               "restored-on-a-shared-statement",
+		"exports?period=2027-02":               "acme/new",
 		"explanations?period=2027-01&subscription=acme/restored": `"total":{"EUR":"2000000"}`,
 	} {
 		if body := get(current, path).Body.String(); !strings.Contains(body, want) || strings.Contains(body, "hidden") || strings.Contains(body, "777") {
@@ -152,5 +158,58 @@ func TestNamespaceWithoutSubscriptions(t *testing.T) {
 		if got := w.Header().Get("Warning"); w.Code != http.StatusOK || !strings.HasPrefix(got, want) {
 			t.Errorf("%s: got %d with the warning %q, want 200 with %q", name, w.Code, got, want)
 		}
+	}
+}
+
+// A caller gets exactly the drafts whose statements it gets after the close.
+func TestDraftsHaveTheScopeOfStatements(t *testing.T) {
+	db := billingtest.New(t)
+	db.Contract(billingtest.Account{})
+	for _, namespace := range []string{"labs", "shop"} {
+		db.Charge(db.Subscription(billingtest.Subscription{Namespace: namespace, Name: "web"}), billingtest.Charge{Hour: billingtest.At("2027-01"), Micros: 7e6})
+	}
+	cases := map[string]struct {
+		path  string
+		scope store.Scope
+		want  string
+	}{
+		"Cluster":          {"statements", store.Scope{}, "acme 30.00,globex 50.00,labs 7.00,shop 7.00"},
+		"WithoutAccounts":  {"statements", store.Scope{NoAccounts: true}, "labs 7.00,shop 7.00"},
+		"Namespace":        {"namespaces/labs/statements", store.Scope{Namespaces: []string{"labs"}}, "labs 7.00"},
+		"AccountNamespace": {"namespaces/acme-a/statements", store.Scope{Namespaces: []string{"acme-a"}}, ""},
+		"Account":          {"billingaccounts/acme/statements", store.Scope{}, "acme 30.00"},
+	}
+	totals := func(path string, scope store.Scope) string {
+		h := handlerOf(db.Store)
+		h.Admit = func(context.Context, Route) (store.Scope, func(), error) { return scope, func() {}, nil }
+		w := call(t.Context(), h, http.MethodGet, path)
+		var list StatementList
+		if err := json.Unmarshal(w.Body.Bytes(), &list); err != nil || w.Code != http.StatusOK {
+			t.Fatalf("%s: got %d %s, %v", path, w.Code, w.Body, err)
+		}
+		var all []string
+		for _, s := range list.Statements {
+			all = append(all, s.Addressee()+" "+s.Total)
+		}
+		return strings.Join(all, ",")
+	}
+	for name, tc := range cases {
+		if got := totals(tc.path+"?period=2027-01&draft=true", tc.scope); got != tc.want {
+			t.Errorf("%s: got the drafts %q, want %q", name, got, tc.want)
+		}
+	}
+	if w := call(t.Context(), handlerOf(db.Store), http.MethodGet, "statements?period=2027-02&draft=true"); w.Code != http.StatusUnprocessableEntity {
+		t.Errorf("the running month: got %d %s, want 422", w.Code, w.Body)
+	}
+	if _, err := statements.Close(t.Context(), db.Store, statements.CloseRequest{Month: bill.MonthNamed("2027-01"), Now: testNow, Allow: statements.Waivable}); err != nil {
+		t.Fatal(err)
+	}
+	for name, tc := range cases {
+		if got := totals(tc.path+"?period=2027-01", tc.scope); got != tc.want {
+			t.Errorf("%s: got the statements %q, want %q", name, got, tc.want)
+		}
+	}
+	if got := totals("statements?period=2027-01&draft=true", store.Scope{}); got != "" {
+		t.Errorf("a closed month has the drafts %q", got)
 	}
 }

@@ -13,18 +13,31 @@ import (
 
 func parseStatements(p *parameters) responder {
 	f := statements.Filter{Number: optional(p, "number", "", parseNumber), Month: optional(p, "period", 0, p.parseMonth)}
+	source := Database.Statements
+	name := "statements"
+	draft := p.isTrue("draft")
+	if draft {
+		source = Database.Drafts
+		name = "drafts"
+		if p.values.Has("number") || !p.values.Has("period") {
+			p.reject("draft", `a draft has no "number", and needs "period"`)
+		}
+	}
 	switch optional(p, "format", "json", oneOf("json", "csv", "pdf")) {
 	case "csv":
-		return respondFile(f, writeStatementCSV)
+		if draft {
+			p.reject("format", "drafts are json or pdf")
+		}
+		return respondFile(source, f, name, writeStatementCSV)
 	case "pdf":
 		if !p.values.Has("number") && !p.values.Has("period") {
 			p.reject("format", `pdf needs "number" or "period"`)
 		}
-		return respondFile(f, writeStatementPDF)
+		return respondFile(source, f, name, writeStatementPDF)
 	}
 	f.WithoutLines = optional(p, "lines", "true", oneOf("true", "false")) == "false"
 	return respondJSON(func(ctx context.Context, from Database) (any, error) {
-		list, err := from.Statements(ctx, f)
+		list, err := source(from, ctx, f)
 		if err != nil {
 			return nil, err
 		}
@@ -49,13 +62,16 @@ type statementFile struct {
 	warn       func(string)
 }
 
-func respondFile(f statements.Filter, write func(context.Context, http.ResponseWriter, statementFile) error) responder {
+// A statementSource is a method of Database that lists statements.
+type statementSource func(Database, context.Context, statements.Filter) (StatementList, error)
+
+func respondFile(source statementSource, f statements.Filter, name string, write func(context.Context, http.ResponseWriter, statementFile) error) responder {
 	return func(ctx context.Context, from Database, w http.ResponseWriter) error {
-		list, err := from.Statements(ctx, f)
+		list, err := source(from, ctx, f)
 		if err != nil {
 			return err
 		}
-		file := statementFile{name: "statements", statements: list.Statements, warn: from.Warn}
+		file := statementFile{name: name, statements: list.Statements, warn: from.Warn}
 		if f.Number != "" {
 			file.name = pdf.BaseName(&list.Statements[0])
 		} else if !f.Month.IsZero() {

@@ -34,14 +34,18 @@ func notice(s *statement.Statement, problem *TextError) []row {
 	text := fmt.Sprintf("The statement of %s for %s, with a total of %s %s, cannot be printed: %s contains the character %U, which this document's font "+
 		"does not have. The statement is valid, and available as a table, JSON or CSV.",
 		s.Addressee(), statement.MonthName(s.Period), statement.Grouped(s.Total), s.Currency, problem.Field, problem.Character)
-	return slices.Concat(rowsOf(body.with(headingStyle, "Statement "+number(s)+" is not included")), space(gutter), rowsOf(body.with(textStyle, text)))
+	return slices.Concat(rowsOf(body.with(headingStyle, title(s)+" is not included")), space(gutter), rowsOf(body.with(textStyle, text)))
 }
 
 func footer(s *statement.Statement, page, pages int) row {
 	const width = bodyWidth - 70*pt
-	name := []rune(escaped("Statement " + number(s)))
-	for noteStyle.width(string(name)) > width { // The end tells numbers apart.
-		name = append([]rune{'…'}, name[2:]...)
+	name := []rune(escaped(title(s)))
+	for noteStyle.width(string(name)) > width {
+		if s.Number == "" { // The start marks a draft.
+			name = append(name[:len(name)-2], '…')
+			continue
+		}
+		name = append([]rune{'…'}, name[2:]...) // The end tells numbers apart.
 	}
 	return rowsOf(column{width: width}.with(noteStyle, string(name)),
 		column{width: bodyWidth, right: true}.with(noteStyle, fmt.Sprintf("Page %d of %d", page, pages)))[0]
@@ -54,6 +58,10 @@ func letterhead(s *statement.Statement) []row {
 	customer := party(column{x: half, width: half}, "Billed to", s.Customer(), to.Address,
 		labeledValue{"Account: ", s.AccountName}, labeledValue{"Namespace: ", s.Namespace}, labeledValue{"Your reference: ", to.Reference}, labeledValue{"Cost center: ", to.CostCenter})
 
+	headline := "Statement"
+	if s.Number == "" {
+		headline = "DRAFT statement"
+	}
 	issued := "Not issued"
 	if s.ClosedAt != nil {
 		issued = s.ClosedAt.UTC().Format("2 Jan 2006")
@@ -64,8 +72,8 @@ func letterhead(s *statement.Statement) []row {
 	total := fact(bodyWidth*7/10, bodyWidth*3/10+gutter, totalLabel(s), statement.Grouped(s.Total)+" "+s.Currency)
 	total.right = true
 	return slices.Concat(
-		rowsOf(body.with(titleStyle, "Statement")), gap(14*pt), rowsOf(issuer, customer), gap(16*pt), rule(hairline), space(2*pt),
-		rowsOf(fact(0, bodyWidth*3/10, "Number", number(s)), fact(bodyWidth*3/10, bodyWidth/5, "Date", issued),
+		rowsOf(body.with(titleStyle, headline)), gap(14*pt), rowsOf(issuer, customer), gap(16*pt), rule(hairline), space(2*pt),
+		rowsOf(fact(0, bodyWidth*3/10, "Number", cmp.Or(string(s.Number), "None: this is a draft")), fact(bodyWidth*3/10, bodyWidth/5, "Date", issued),
 			fact(half, bodyWidth/5, "Billing period", statement.Dates(s.Period.Start(), s.Period.End())), total),
 		space(4*pt), rule(hairline), gap(14*pt))
 }
@@ -243,11 +251,16 @@ func (t table) line(l *statement.Line, printed []statement.Row) (rows []row) {
 const closingNote = "This statement does not include tax, and is not a tax invoice. Dates are in UTC. " +
 	"Amounts are rounded so that they add up to the total, so one can differ slightly from quantity × unit price."
 
+const draftNote = "This draft is not a request for payment. It has only final charges, and can change until the month is closed."
+
 const escapeNote = "A character that this document's font does not have is shown as its Unicode code point, in the form [U+…]. " +
 	"The statement's JSON and CSV have the original text."
 
 func closingNotes(s *statement.Statement) cell {
 	notes := body.with(noteStyle, closingNote)
+	if s.Number == "" {
+		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, draftNote})
+	}
 	if len(Escapes(s)) > 0 {
 		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, escapeNote})
 	}

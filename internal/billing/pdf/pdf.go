@@ -70,6 +70,23 @@ func NewPlan(statements ...statement.Statement) (Plan, error) {
 	return p, nil
 }
 
+// Split divides statements, in order, into documents of at most the given number of pages.
+// A statement with more is a document of its own.
+func Split(statements []statement.Statement, pages int) (documents [][]statement.Statement) {
+	used := 0
+	for _, s := range statements {
+		own := len(pagesOf(s))
+		if len(documents) == 0 || used+own > pages {
+			documents = append(documents, nil)
+			used = 0
+		}
+		last := len(documents) - 1
+		documents[last] = append(documents[last], s)
+		used += own
+	}
+	return documents
+}
+
 func pagesOf(s statement.Statement) [][]row {
 	if problems := Check(&s); len(problems) > 0 {
 		return paginate(notice(&s, problems[0]))
@@ -87,7 +104,7 @@ func (p Plan) Write(w io.Writer) error {
 		for i, page := range pages {
 			d.addPage(page, footer(&s, i+1, len(pages)))
 			if i == 0 && len(p.statements) > 1 {
-				d.Bookmark(escaped(number(&s)+" "+s.Addressee()), 0, 0)
+				d.Bookmark(escaped(cmp.Or(string(s.Number), "Draft")+" "+s.Addressee()), 0, 0)
 			}
 		}
 	}
@@ -98,7 +115,7 @@ func (p Plan) Write(w io.Writer) error {
 }
 
 // FileName returns a name for the file of one statement, such as INV-000001.pdf. It is safe in a
-// path, an object key and a header, and differs for each number of a cluster.
+// path, an object key and a header, and differs for each number of a cluster and each draft of a month.
 func FileName(s *statement.Statement) string { return BaseName(s) + ".pdf" }
 
 // BaseName is FileName without the extension.
@@ -108,10 +125,24 @@ func BaseName(s *statement.Statement) string {
 			return r
 		}
 		return '_' // Also for a dot, after which Windows would take CON.1 for a device.
-	}, number(s))
+	}, cmp.Or(string(s.Number), draftName(s)))
 }
 
-func number(s *statement.Statement) string { return cmp.Or(string(s.Number), "Preview") }
+// draftName ends with a part of the uid, because several addressees can have had one name.
+func draftName(s *statement.Statement) string {
+	const maxName, uidPart = 100, 8
+	name := s.Addressee()
+	uid := cmp.Or(s.AccountUID, string(s.NamespaceUID))
+	return strings.TrimSuffix(fmt.Sprintf("draft-%s-%s-%s-%s", s.Period, name[:min(len(name), maxName)], s.Currency, uid[max(len(uid)-uidPart, 0):]), "-")
+}
+
+// title marks a statement without a number as a draft.
+func title(s *statement.Statement) string {
+	if s.Number == "" {
+		return "DRAFT statement for " + s.Addressee()
+	}
+	return "Statement " + string(s.Number)
+}
 
 // A document draws rows.
 type document struct {
@@ -136,9 +167,12 @@ func newDocument(statements []statement.Statement) *document {
 	d.SetCatalogSort(true)
 	d.SetProducer("provider-finops", false)
 	d.SetLang("en")
-	if len(statements) == 1 {
-		d.SetTitle("Statement "+escaped(number(&statements[0])), true)
-	} else {
+	switch {
+	case len(statements) == 1:
+		d.SetTitle(escaped(title(&statements[0])), true)
+	case statements[0].Number == "":
+		d.SetTitle("DRAFT statements", true)
+	default:
 		d.SetTitle("Statements", true)
 	}
 	d.SetAutoPageBreak(false, 0)

@@ -68,6 +68,20 @@ func (d *draft) blockf(reason, subject, format string, args ...any) {
 	d.blockers = append(d.blockers, b)
 }
 
+// A CurrencyMix names the currencies in which a BillingAccount, or a namespace without one, is
+// meant to get statements.
+type CurrencyMix struct {
+	Account, Namespace string
+	Currencies         []string
+}
+
+func (d *draft) intendedMix(to statement.Account, currencies []string) bool {
+	return slices.ContainsFunc(d.MixedCurrencies, func(mix CurrencyMix) bool {
+		unlisted := func(currency string) bool { return !slices.Contains(mix.Currencies, currency) }
+		return mix.Account == to.AccountName && mix.Namespace == to.Namespace && !slices.ContainsFunc(currencies, unlisted)
+	})
+}
+
 func (d *draft) checkCurrencies() {
 	currencies := map[statement.Account][]string{}
 	for _, s := range d.statements {
@@ -79,7 +93,7 @@ func (d *draft) checkCurrencies() {
 		currencies[s.Account] = append(currencies[s.Account], s.Currency)
 	}
 	for _, s := range d.statements {
-		if all := currencies[s.Account]; len(all) > 1 && s.Currency == all[0] {
+		if all := currencies[s.Account]; len(all) > 1 && s.Currency == all[0] && !d.intendedMix(s.Account, all) {
 			kind := "namespace"
 			check := "fees"
 			if s.AccountUID != "" {

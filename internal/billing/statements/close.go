@@ -30,6 +30,13 @@ type CloseRequest struct {
 	IssuerDetails statement.IssuerDetails
 	NumberPrefix  string
 
+	// MixedCurrencies lists the mixes of currencies that are intended, and no blocker.
+	MixedCurrencies []CurrencyMix
+
+	// HoldAbove, if set, blocks the close on larger changes, unless Approval is that of their [Hold].
+	HoldAbove *statement.Threshold
+	Approval  string
+
 	// Duplicates is the result of audit.DuplicateLedgers, which needs connections of its own.
 	Duplicates []audit.Finding
 }
@@ -64,6 +71,8 @@ type CloseResult struct {
 
 	AlreadyClosed bool `json:"-"`
 
+	Hold Hold `json:"-"` // The only field that is also set if the close is refused.
+
 	// Warnings are the blockers that Allow overrode, and findings that do not block.
 	Warnings []bill.Blocker `json:"-"`
 }
@@ -93,16 +102,13 @@ func Close(ctx context.Context, db *store.Store, q CloseRequest) (CloseResult, e
 		if err != nil {
 			return err
 		}
+		result.Hold = d.hold
 		if len(d.blockers) > 0 {
 			return bill.Refuse(d.blockers...)
 		}
-		if err := d.addDetails(ctx, snap); err != nil {
+		if err := d.complete(ctx, snap); err != nil {
 			return err
 		}
-		d.checkPrintable()
-		d.checkUnbilled(ctx, snap)
-		d.checkOtherClusters(ctx, snap)
-		d.checkCreditCurrencies()
 		result.Statements = d.statements
 		result.Idle = d.idle.report()
 		result.Warnings = d.warnings
@@ -113,7 +119,7 @@ func Close(ctx context.Context, db *store.Store, q CloseRequest) (CloseResult, e
 		return d.issue(ctx, snap, history.Issued())
 	})
 	if err != nil {
-		return CloseResult{}, err
+		return CloseResult{Hold: result.Hold}, err
 	}
 	return result, nil
 }

@@ -18,14 +18,28 @@ type draft struct {
 	directory
 
 	statements         []statement.Statement
-	billed             []chargeSum
+	earlierOpen        []bill.Month
+	unbilled, billed   []chargeSum
 	cutoffs            spans
 	idle               idleSharing
 	contracted         contracted
+	hold               Hold
 	blockers, warnings []bill.Blocker
 }
 
 func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q CloseRequest) (*draft, error) {
+	d, err := newUncheckedDraft(ctx, snap, history, q)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.check(ctx, snap, d.earlierOpen, d.unbilled); err != nil {
+		return nil, err
+	}
+	return d, d.checkChanges(ctx, snap, history.Last())
+}
+
+// newUncheckedDraft returns a draft whose blockers and warnings are incomplete.
+func newUncheckedDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q CloseRequest) (*draft, error) {
 	directory, err := readDirectory(ctx, snap, month.Options{})
 	if err != nil {
 		return nil, err
@@ -47,10 +61,21 @@ func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q
 		}
 		charges = append(charges, late...)
 	}
-	if err := d.build(ctx, snap, charges); err != nil {
-		return nil, err
+	d.earlierOpen = earlier
+	d.unbilled = charges
+	return d, d.build(ctx, snap, charges)
+}
+
+// complete adds the details of the statements, and the warnings that only a close needs.
+func (d *draft) complete(ctx context.Context, snap *store.Snapshot) error {
+	if err := d.addDetails(ctx, snap); err != nil {
+		return err
 	}
-	return d, d.check(ctx, snap, earlier, charges)
+	d.checkPrintable()
+	d.checkUnbilled(ctx, snap)
+	d.checkOtherClusters(ctx, snap)
+	d.checkCreditCurrencies()
+	return nil
 }
 
 // build sets the statements, cut-offs, idle shares and contract lines from the unbilled charges.

@@ -134,6 +134,9 @@ func (s *Snapshot) Cluster() *Snapshot {
 	return &cluster
 }
 
+// Owns is the filter by @owned, for a Subscription that does not come from a query.
+func (s *Snapshot) Owns(uid string) bool { return s.owned == nil || slices.Contains(s.owned, uid) }
+
 // Args returns the parameters @cluster_id, @namespaces and @owned, a list of Subscription
 // uids. A query must filter by both lists. Each is NULL if the scope does not limit it.
 func (s *Snapshot) Args() pgx.NamedArgs {

@@ -22,6 +22,7 @@ import (
 func newCloseCommand(o *options) *cobra.Command {
 	var period string
 	var q statements.CloseRequest
+	var to pdfTarget
 	cmd := &cobra.Command{
 		Use:   "close --period MONTH",
 		Short: "Close a month and issue its statements",
@@ -30,8 +31,13 @@ all earlier ones. This cannot be undone: preview it with --dry-run. An incomplet
 month is refused with every reason. Closing a month again prints its statements.
 
 The issuer, its details and the number prefix default to those of the previous close.
-The value - removes a detail or the prefix.`,
+The value - removes a detail or the prefix.
+
+With --dry-run, -o pdf writes the drafts of the statements, also in the grace period.
+If anything else blocks the close, it writes them and then fails with every reason.`,
+		Annotations: map[string]string{extraOutput: outputPDF},
 		Example: `  kubectl finops close --database --period last-month --dry-run
+  kubectl finops close --database --period last-month --dry-run -o pdf --file drafts.pdf
   kubectl finops close --database --period 2027-01 --issuer "Platform team" --issuer-address "1 Main Street" --number-prefix INV`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -48,7 +54,13 @@ The value - removes a detail or the prefix.`,
 			if err := errors.Join(rejectEmpty(cmd, "issuer", "issuer-email", "issuer-tax-id", "number-prefix", "assume-currency"), q.Validate()); err != nil {
 				return err
 			}
-			return o.closeMonth(cmd.Context(), q)
+			if err := o.checkPDFTarget(cmd, to); err != nil {
+				return err
+			}
+			if o.output == outputPDF && !q.DryRun {
+				return bill.Invalidf("close writes PDFs only of drafts: add --dry-run, or use statements -o pdf after the close")
+			}
+			return o.closeMonth(cmd.Context(), q, to)
 		},
 	}
 	flags := cmd.Flags()
@@ -62,6 +74,8 @@ The value - removes a detail or the prefix.`,
 	flags.Var(uppercase(&q.AssumeCurrency), "assume-currency", "The `CURRENCY` of fees that were charged without an active PriceBook")
 	flags.StringSliceVar(&q.Allow, "allow", nil, "Close despite these `REASONS`: "+strings.Join(statements.Waivable, ", "))
 	flags.BoolVar(&q.DryRun, "dry-run", false, "Check the month and print its statements without storing them")
+	flags.StringVar(&to.file, "file", stdoutPath, "With --dry-run, write the drafts as one PDF to `PATH`; - is standard output")
+	flags.StringVar(&to.dir, "dir", "", "With --dry-run, write one PDF per draft to `DIRECTORY`")
 	_ = cmd.MarkFlagRequired("period")
 	_ = cmd.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions(statements.Waivable, cobra.ShellCompDirectiveNoFileComp))
 	return cmd
@@ -78,7 +92,7 @@ func rejectEmpty(cmd *cobra.Command, names ...string) error {
 	return nil
 }
 
-func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) error {
+func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest, to pdfTarget) error {
 	db, err := o.store(ctx)
 	if err != nil {
 		return err
@@ -89,6 +103,9 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 	o.progress("Preparing the statements of " + q.Month.String())
 	if q.Duplicates, err = audit.DuplicateLedgers(ctx, o.located, audit.Request{From: q.Month.Start(), To: q.Month.End()}); err != nil {
 		return err
+	}
+	if o.output == outputPDF {
+		return o.writeDrafts(ctx, db, q, to)
 	}
 	closed, err := statements.Close(ctx, db, q)
 	if err != nil {
@@ -116,6 +133,37 @@ func (o *options) closeMonth(ctx context.Context, q statements.CloseRequest) err
 			}
 		},
 	})
+}
+
+// writeDrafts writes the drafts despite blockers, which it then returns. The grace period is no
+// failure, because it is the time to read drafts.
+func (o *options) writeDrafts(ctx context.Context, db *store.Store, q statements.CloseRequest, to pdfTarget) error {
+	preview, err := statements.ReadPreview(ctx, db, q)
+	if err != nil {
+		return err
+	}
+	if preview.Closed {
+		return fmt.Errorf("%s is closed and has no drafts: use statements --period %[1]s -o pdf", q.Month)
+	}
+	var blockers []bill.Blocker
+	for _, b := range preview.Blockers {
+		if b.Reason == statements.ReasonMonthNotOver && !q.Now.Before(q.Month.End()) {
+			preview.Warnings = append(preview.Warnings, b)
+			continue
+		}
+		blockers = append(blockers, b)
+	}
+	for _, w := range preview.Warnings {
+		o.warnf("%s (%s): %s", w.Reason, w.Subject, w.Message)
+	}
+	err = o.writePDFs(preview.Statements, to)
+	if len(blockers) == 0 {
+		return err
+	}
+	if err != nil {
+		o.warn(err.Error())
+	}
+	return bill.Refuse(blockers...)
 }
 
 // warnOfDefaultIssuer warns before a first close that names no issuer.

@@ -2,10 +2,13 @@ package billing
 
 import (
 	"bytes"
+	"context"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,17 +62,18 @@ const (
 	creditJanuary = "adjust --id c1 --reason Outage --subscription acme/acme-web --period 2027-01 --kind credit --amount=-1.50 --currency EUR "
 )
 
-// The guide's commands run in order, as a role with only the guide's grants.
-func TestMonthEndGuide(t *testing.T) {
+func monthEndGuide(t *testing.T) string {
+	t.Helper()
 	page, err := os.ReadFile("../../../docs/guides/month-end.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	guide := strings.ReplaceAll(string(page), "\\\n", "")
-	db := billingtest.Released(t)
-	db.Account(billingtest.Account{Name: "acme", Tenant: "other"}) // The statements of the guide are those of namespaces.
-	enterPriceDirectory(t)
+	return strings.ReplaceAll(string(page), "\\\n", "")
+}
 
+// guideRole creates a role without privileges, and returns its address and the guide's grants for it.
+func guideRole(t *testing.T, db *billingtest.DB, guide string) (*url.URL, []string) {
+	t.Helper()
 	dsn, err := url.Parse(db.DSN)
 	if err != nil {
 		t.Fatal(err)
@@ -77,9 +81,94 @@ func TestMonthEndGuide(t *testing.T) {
 	role := "billing_" + dsn.Path[1:]
 	dsn.User = url.UserPassword(role, "test")
 	db.Exec("CREATE ROLE " + role + " LOGIN PASSWORD 'test'")
-	defer db.Exec("DROP OWNED BY " + role + "; DROP ROLE " + role)
+	t.Cleanup(func() {
+		if _, err := db.Pool.Exec(context.WithoutCancel(t.Context()), "DROP OWNED BY "+role+"; DROP ROLE "+role); err != nil {
+			t.Error(err)
+		}
+	})
 	db.Exec("REVOKE ALL ON SCHEMA public FROM PUBLIC; REVOKE TEMPORARY ON DATABASE " + dsn.Path[1:] + " FROM PUBLIC")
-	grants := regexp.MustCompile(`(?m)^GRANT .*`).FindAllString(strings.ReplaceAll(guide, "finops_billing", role), -1)
+	return dsn, regexp.MustCompile(`(?m)^GRANT .*`).FindAllString(strings.ReplaceAll(guide, "finops_billing", role), -1)
+}
+
+// The grants that the guide names for close suffice for every kind of row that a close writes,
+// also when it settles a closed month again.
+func TestCloseWithTheGuidesGrants(t *testing.T) {
+	guide := monthEndGuide(t)
+	if !strings.Contains(guide, "the first two grants") || !strings.Contains(guide, "the fourth and fifth for `close`") {
+		t.Fatal("the guide assigns other grants to close")
+	}
+	db := billingtest.New(t)
+	db.Contract(billingtest.Account{})
+	hour := billingtest.At("2027-01-11")
+	sharing := db.Subscription(billingtest.Subscription{Namespace: "acme-c", Name: "web", NamespaceLabels: billingtest.Tenant("acme"), ShareIdle: true})
+	db.Charge(sharing, billingtest.Charge{Hour: hour, Meter: "gpuHour", Micros: 1e6, Quantity: "30"})
+	db.Measured(hour, "gpuHour", "100")
+	db.Idle(hour, "gpuHour", 10e6, "EUR")
+	dsn, grants := guideRole(t, db, guide)
+	closeMonth := func(flags string) (lines []string) {
+		t.Helper()
+		got := runPlugin(t, dsn.String(), shellWords("close --allow HoursMissing,ChargesNotFinal -o json "+flags)...).wantCode(t, 0)
+		if strings.Contains(got.stderr, "permission denied") { // A failed check for unbilled usage only warns.
+			t.Errorf("%s: %s", flags, got.stderr)
+		}
+		for _, s := range decodeJSON[statements.CloseResult](t, got.stdout).Statements {
+			for _, l := range s.Lines {
+				if s.AccountName == "acme" && l.Period.String() == "2027-01" && l.Kind != bill.KindCharge {
+					lines = append(lines, string(l.Kind))
+				}
+			}
+		}
+		return slices.Compact(slices.Sorted(slices.Values(lines)))
+	}
+	january := []string{"discount", "idle", "prepaid", "shortfall", "terms"}
+
+	db.Exec(grants[0] + grants[1])
+	wantEqual(t, january, closeMonth("--period 2027-01 --dry-run"))
+	db.Exec(grants[3] + grants[4])
+	wantEqual(t, january, closeMonth("--period 2027-01"))
+
+	db.Charge(sharing, billingtest.Charge{Hour: billingtest.At("2027-01-12"), Micros: 5e6}) // Late, and within the minimum.
+	wantEqual(t, []string{"shortfall"}, closeMonth("--period 2027-02 --clock-offset 720h"))
+}
+
+func TestCloseWritesDrafts(t *testing.T) {
+	db := billingtest.New(t)
+	web := db.Subscription(billingtest.Subscription{Namespace: "acme", Name: "web"})
+	db.Charge(web, billingtest.Charge{Hour: billingtest.At("2027-01-10"), Micros: 7e6})
+	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "labs", Name: "web"}), billingtest.Charge{Hour: billingtest.At("2027-01-10"), Micros: 1e6})
+	t.Chdir(t.TempDir())
+	run := func(flags string, code int, message string) outcome {
+		t.Helper()
+		got := runPlugin(t, db.DSN, shellWords(closeJanuary+flags)...).wantCode(t, code)
+		if !strings.Contains(got.stderr, message) {
+			t.Errorf("%s: want %q in %q", flags, message, got.stderr)
+		}
+		return got
+	}
+	run("-o pdf", exitUsage, "add --dry-run")
+	run("--dir drafts", exitUsage, "add --dry-run")
+	run("--dry-run --grace 100h --dir drafts", 0, "Warning: MonthNotOver")
+	files, err := fs.Glob(os.DirFS("drafts"), "*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantEqual(t, []string{"draft-2027-01-acme-EUR.pdf", "draft-2027-01-labs-EUR.pdf"}, files)
+
+	db.Charge(web, billingtest.Charge{Hour: billingtest.At("2027-01-31T23"), Micros: 1e6, Provisional: true})
+	if got := run("--dry-run -o pdf", exitRefused, "ChargesNotFinal"); !strings.HasPrefix(got.stdout, "%PDF-") {
+		t.Errorf("a blocked month has no drafts: %.100q", got.stdout)
+	}
+	run("--allow ChargesNotFinal", 0, "")
+	run("--dry-run -o pdf", exitFailed, "2027-01 is closed")
+}
+
+// The guide's commands run in order, as a role with only the guide's grants.
+func TestMonthEndGuide(t *testing.T) {
+	guide := monthEndGuide(t)
+	db := billingtest.Released(t)
+	db.Account(billingtest.Account{Name: "acme", Tenant: "other"}) // The statements of the guide are those of namespaces.
+	enterPriceDirectory(t)
+	dsn, grants := guideRole(t, db, guide)
 
 	db.Exec(strings.Join(grants[:2], ""))
 	for _, command := range []string{closeJanuary, rerateJanuary, creditJanuary} {

@@ -18,7 +18,7 @@ import (
 
 const outputPDF = "pdf"
 
-// A pdfTarget is where the statements command writes PDFs.
+// A pdfTarget is where a command writes PDFs.
 type pdfTarget struct{ file, dir string }
 
 // checkPDFTarget also selects PDF if only a file or directory is given.
