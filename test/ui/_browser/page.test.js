@@ -60,8 +60,14 @@ test('figures equal those of the plugin', async (t) => {
   const page = await open(t, tenantsUI);
   const january = await tenants.table('bill --period 2027-01');
   const forecast = await tenants.table('bill --by tenant --forecast');
-  const { 'Month to date': toDate, Forecast, 'January 2027': before } = await tiles(page);
-  assert.deepEqual([toDate, Forecast, before], [total(await tenants.table('bill --accrued')), total(forecast), total(january)]);
+  const { 'Billed so far': toDate, Forecast, 'January 2027': before } = await tiles(page);
+  assert.deepEqual([toDate, Forecast, before], [total(await tenants.table('bill')), total(forecast), total(january)]);
+  assert.notEqual(toDate, total(await tenants.table('bill --accrued')));
+  await follow(page, 'a:text-is("Show as table")');
+  assert.equal(total(await read(page), 2), toDate);
+  await show(page, 'view=overview');
+  await follow(page, 'a:text-is("Spread them over the days")');
+  assert.equal(total(await read(page), 2), total(await tenants.table('bill --accrued')));
 
   await show(page, 'view=groups&by=tenant');
   assert.deepEqual(columns(await read(page), 0, 2, 3), columns(forecast, 0, 1, 2));
@@ -373,7 +379,7 @@ test('10,000 Subscriptions need a bounded DOM', async (t) => {
   const requests = await page.evaluate(() => performance.getEntriesByType('resource').filter((entry) => /\/(bills|statements)\?/.test(entry.name)).length);
   assert.equal(requests, 4);
   const isBounded = async () => assert.ok((await page.locator('*').count()) < 2000);
-  assert.equal((await tiles(page))['Month to date'], '500050.00 EUR'); // 0.01 × (1 + … + 10,000)
+  assert.equal((await tiles(page))['Billed so far'], '500050.00 EUR'); // 0.01 × (1 + … + 10,000)
   assert.equal(await page.locator('.legend li').last().locator('.muted').innerText(), '993 other tenants');
   await isBounded();
   for (const state of ['view=groups&by=subscription', 'view=change&by=subscription', 'view=tree&expand=all']) {
@@ -384,6 +390,16 @@ test('10,000 Subscriptions need a bounded DOM', async (t) => {
   }
   await page.getByRole('searchbox').fill('app-4321');
   assert.deepEqual(columns(await read(page, 'tbody tr'), 0, 3), [['team-1/app-1', '0.01 EUR'], ['team-321/app-4321', '43.21 EUR']]);
+});
+
+test('a month that has ended has drafts until it is closed', async (t) => {
+  const plugin = new Plugin(variable('ACCOUNTS_DSN'));
+  const page = await open(t, `${(await plugin.serve()).url}#view=statements`);
+  await follow(page, 'a:text-is("Show the drafts of January 2027")');
+  assert.deepEqual(await read(page), [['<b>Acme</b> GmbH', '30.00 EUR'], ['globex', '50.00 EUR'], ['trial', '0.00 EUR'], ['TOTAL', '80.00 EUR']]);
+  assert.deepEqual(await download(page, 'Download drafts as PDF'), await plugin.bytes('close --period 2027-01 --allow HoursMissing,ChargesNotFinal --dry-run -o pdf'));
+  await follow(page, 'tbody a:text-is("globex")');
+  assert.deepEqual(await read(page, 'tbody tr'), [['globex', '50.00 EUR']]);
 });
 
 test('an account has its own bill, contract and statement', async (t) => {
@@ -430,15 +446,16 @@ test('an account has its own bill, contract and statement', async (t) => {
 
   // February bills only acme's minimum of 150.00, which is above its budget.
   await show(page, 'view=overview');
-  const { 'Month to date': accrued } = await tiles(page);
+  assert.equal((await tiles(page))['Billed so far'], '150.00 EUR');
   assert.match(await page.innerText('main'), /1 exceeded/);
   await show(page, 'view=budgets');
   assert.deepEqual(columns(await read(page), 1, 3, 5), [['Exceeded', '150.00 EUR', '100.00 EUR']]);
-  for (const view of ['accounts', 'trend', 'workloads']) {
-    await show(page, `view=${view}`);
-    const [billed, shown] = await page.locator('.notice:has-text("as billed so far") data').allTextContents();
-    assert.deepEqual([billed, shown], ['150.00 EUR', accrued]);
-  }
+  await show(page, 'view=accounts');
+  assert.equal(total(await read(page), 3), '150.00 EUR');
+  await show(page, 'view=trend');
+  assert.equal((await read(page))[0][2], '150.00 EUR');
+  await show(page, 'view=workloads');
+  assert.equal((await tiles(page)).TOTAL, '150.00 EUR');
   await show(page, 'view=budgets&ns=acme-a');
   assert.match(await page.innerText('main'), /No budgets/);
 });

@@ -1,6 +1,5 @@
 // Who is billed: each BillingAccount, and each namespace without one.
 
-import { accrualNotice } from '../accrual.js';
 import { context, getGroups } from '../api.js';
 import { h } from '../dom.js';
 import { figure, shareOf } from '../figures.js';
@@ -32,7 +31,7 @@ async function accounts(period) {
   if (!rows.length) return card(noCharges(period));
   const share = shareOf(rows.map((r) => r.total));
   const parts = rows.flatMap((r) => r.parts);
-  return [await accrualNotice(period, bill), card(table({
+  return card(table({
     rows,
     sort: bill.forecast ? '-Forecast' : '-Amount',
     columns: [
@@ -48,5 +47,5 @@ async function accounts(period) {
       { title: 'Amount', kind: 'number', sums: (r) => r.total, cell: (r) => figure(r.total, r.href, r), total: figure(bill.total, undefined, { parts }) },
       bill.forecast && { title: 'Forecast', kind: 'number', sums: (r) => r.forecast, cell: (r) => figure(r.forecast, r.href, r), total: figure(bill.forecast, undefined, { parts }) },
     ],
-  }))];
+  }));
 }

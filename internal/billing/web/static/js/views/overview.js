@@ -29,12 +29,15 @@ function shared(load) {
   }));
 }
 
+/** The days of a running month are as billed, so that they add up to the total of every other view. @param {string} period */
+const accruesDays = (period) => !isCurrentMonth(period);
+
 /** @param {string} period @param {string} stack */
 function requests(period, stack) {
   const accrued = isRange(period) ? 'true' : undefined;
   return {
     bill: shared(() => getForecastBill({ period, accrued })),
-    days: shared(() => getGroups({ period, by: `${unitOf(period)},${stack}`, accrued: 'true' })),
+    days: shared(() => getGroups({ period, by: `${unitOf(period)},${stack}`, accrued: accruesDays(period) ? 'true' : undefined })),
     months: shared(() => getGroups({ period: month(), months: '12' })),
     diff: shared(() => getDiff({ period, compare: previous(period, context.now), by: 'cluster', 'same-days': 'true' })),
   };
@@ -62,7 +65,7 @@ export function overviewView() {
   const details = h('div', { class: 'stack' },
     card(
       cardTitle(`Cost per ${unitOf(period)}`, [
-        h('a', { href: link('groups', { by: unitOf(period), ...basis(true) }) }, 'Show as table'),
+        h('a', { href: link('groups', { by: unitOf(period), ...basis(accruesDays(period)) }) }, 'Show as table'),
         select('Stack by', 'stack', stack, [['meter', 'Meter'], ['tenant', 'Tenant']]),
       ]),
       deferred(() => dailyChart(get, period, stack))),
@@ -108,11 +111,9 @@ async function previousMonth(get, period) {
 
 /** @param {Requests} get @param {string} period */
 async function runningTiles(get, period) {
-  const [bill, days, earlier, diff] = await Promise.all([get.bill(), get.days(), previousMonth(get, period), get.diff().catch(keep)]);
-  const differs = currencies(minus(days.total, bill.total)).length > 0;
+  const [bill, earlier, diff] = await Promise.all([get.bill(), previousMonth(get, period), get.diff().catch(keep)]);
   return [
-    tile('Month to date', figure(days.total, link('groups', basis(true)), { parts: days.items.map((g) => g.total) }),
-      !differs ? provisionalNote(bill.provisional) : ['Accrued by day. Billed so far: ', figure(bill.total, link('groups'), { parts: [days.total] })]),
+    tile('Billed so far', figure(bill.total, link('groups'), { parts: partsOf(bill) }), provisionalNote(bill.provisional)),
     bill.forecast && tile('Forecast', figure(bill.forecast, link('groups'), { parts: partsOf(bill) }), earlier.total && relative(bill.forecast, earlier.total, 'the previous month')),
     earlier.total && !(diff instanceof Error) && diff.periods &&
       tile('Change', figure(diff.delta, link('change'), { signed: true }), relative(diff.after, diff.before, intervalName(diff.periods.before))),
@@ -174,9 +175,11 @@ async function dailyChart(get, period, key) {
   const difference = minus(total, bill.total);
   return [
     stackedChart(points, period, key, (time, value) =>
-      link('groups', { period: clipped(time, period), ...basis(true), ...(value === undefined ? { by: key } : { by: 'subscription', ...where({ [key]: value }) }) })),
-    h('p', { class: 'muted' }, ACCRUAL,
-      !isCurrentMonth(period) && currencies(difference).length > 0 &&
+      link('groups', { period: clipped(time, period), ...basis(accruesDays(period)), ...(value === undefined ? { by: key } : { by: 'subscription', ...where({ [key]: value }) }) })),
+    !accruesDays(period) && h('p', { class: 'muted' }, 'Each fee counts on the day that it is due, and a monthly minimum in full. ',
+      h('a', { href: link('groups', { by: unitOf(period), ...basis(true) }) }, 'Spread them over the days')),
+    accruesDays(period) && h('p', { class: 'muted' }, ACCRUAL,
+      currencies(difference).length > 0 &&
         [' Some fees pay for days of another month, so the chart differs from the bill by ', figure(difference, undefined, { signed: true }), '.']),
   ];
 }

@@ -1,4 +1,4 @@
-// The statements of a closed month, and one statement as a document.
+// The statements of a closed month, the drafts of one that has ended, and one statement as a document.
 
 import { context, getFile, getStatements } from '../api.js';
 import { h } from '../dom.js';
@@ -6,7 +6,7 @@ import { amount, figure, measure, price } from '../figures.js';
 import { account, link, month, namespace, pageLink, param } from '../location.js';
 import { currencies, micros, minus, parse, rounded, sum, unitPrice } from '../money.js';
 import { isContractual, sourceOf } from '../names.js';
-import { DAY, periodName, rangeOf } from '../periods.js';
+import { DAY, MONTH, addMonths, periodName, rangeOf } from '../periods.js';
 import { table } from '../table.js';
 import { card, cardTitle, deferred, download, empty, facts, notice } from '../widgets.js';
 
@@ -44,11 +44,16 @@ export function statementView() {
   };
 }
 
-/** Lists the statements of a month or, if it is open, of the last closed one. @param {string} period @returns {Promise<Content>} */
+/** Lists the statements of a month, its drafts if it has ended and is open, or else the statements of the last closed one. @param {string} period @returns {Promise<Content>} */
 async function list(period) {
   const { statements, lastClosed } = await getStatements({ period, lines: 'false' });
-  if (!lastClosed) return card(empty('No month is closed', 'Statements are issued when a month is closed.'));
-  if (period > lastClosed) return [notice(`${periodName(period)} is not closed. These are the statements of ${periodName(lastClosed)}, the last closed month.`), await list(lastClosed)];
+  const ended = addMonths(context.now.slice(0, MONTH), -1);
+  if (period > (lastClosed ?? '') && period <= ended) return drafts(period);
+  const draftLink = ended > (lastClosed ?? '') && [' ', h('a', { href: link('statements', { period: ended }) }, `Show the drafts of ${periodName(ended)}`)];
+  if (!lastClosed) return card(empty('No month is closed', 'Statements are issued when a month is closed.', draftLink));
+  if (period > lastClosed) {
+    return [notice(`${periodName(period)} is not closed. These are the statements of ${periodName(lastClosed)}, the last closed month.`, draftLink), await list(lastClosed)];
+  }
   if (!statements.length) {
     return card(empty(`No statements for ${periodName(period)}`,
       account() ? 'The month is closed, and none was issued to this account.' : 'The month is closed, and none was issued here. A namespace of an account is on the statement of that account.'));
@@ -68,6 +73,26 @@ async function list(period) {
     ],
   }), currencies(rounding).length > 0 &&
     h('p', { class: 'muted' }, 'Before rounding, they total ', figure(exact), '. Each is rounded separately, which makes a difference of ', signed(rounding), '.'));
+}
+
+/** Lists what closing a month would issue now. A row leads to the drafts of its customer alone. @param {string} period */
+async function drafts(period) {
+  const query = { period, draft: 'true' };
+  const { statements } = await getStatements({ ...query, lines: 'false' });
+  if (!statements.length) return card(empty(`No drafts for ${periodName(period)}`, 'The month is not closed, and would have no statement here so far.'));
+  const only = (/** @type {Statement} */ s) => link('statements', s.account ? { account: s.account } : { ns: s.namespace });
+  return [
+    notice(`${periodName(period)} is not closed. These are drafts: they have only final charges, and can change until the close.`),
+    card(table({
+      rows: statements,
+      sort: 'Billed to',
+      tools: download('Download drafts as PDF', async () => [`drafts-${period}.pdf`, await getFile('statements', { ...query, format: 'pdf' })]),
+      columns: [
+        { title: 'Billed to', text: (s) => `${addressee(s)} ${s.account ?? ''}`, cell: (s) => h('a', { href: only(s) }, addressee(s)), total: 'Total' },
+        { title: 'Draft total', kind: 'number', sums: totalOf, cell: (s) => figure(totalOf(s)), total: figure(sum(statements.map(totalOf))) },
+      ],
+    })),
+  ];
 }
 
 /** @param {Sums} sums */

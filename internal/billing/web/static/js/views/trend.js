@@ -1,6 +1,5 @@
 // The bills of the last twelve months.
 
-import { accrualNotice } from '../accrual.js';
 import { getGroups, isCurrentMonth } from '../api.js';
 import { stackedChart } from '../chart.js';
 import { csvFile, keyFields } from '../csv.js';
@@ -83,7 +82,6 @@ async function report(period, count, key, accrued) {
   };
   const parts = (/** @type {string} */ month) => bill.items.filter((g) => g.keys.month === month).map((g) => g.total);
   return [
-    current && await accrualNotice(period, current),
     months.some((m) => m.coverage === 'dropped') &&
       notice('The charges of some months are no longer stored, so the total leaves them out. Their ', h('a', { href: link('statements') }, 'statements'), ' remain.'),
     card(

@@ -1,6 +1,5 @@
 // The usage charges by workload or by the namespace in which they ran, and the rest of the bill.
 
-import { accrualNotice } from '../accrual.js';
 import { getGroups } from '../api.js';
 import { csvFile, keyFields } from '../csv.js';
 import { h } from '../dom.js';
@@ -48,7 +47,7 @@ async function workloads(period, key) {
   const share = shareOf(named.map((g) => g.total));
   const open = (/** @type {Group} */ g) => (key === 'workload' ? workloadLink(g.keys[key]) : link('workloads', { ...basis(), ...where(g.keys) }));
   return [
-    chips.length > 0 ? row(chips) : await accrualNotice(period, bill),
+    chips.length > 0 && row(chips),
     others.length > 0 && tiles(
       tile('Workloads', figure(usage), key === 'workload' ? count(named.length, 'workload') : `In ${count(named.length, 'namespace')}`),
       tile('Other costs', figure(rest), 'Listed below the workloads'),
