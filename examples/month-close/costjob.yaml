@@ -1,5 +1,6 @@
 # Closes each month a day after its end, which cannot be undone. It then stores the
 # statements and the FOCUS export in a bucket, and mails each account its statement.
+# Finance gets the drafts first, and must approve a total that jumps.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CostJob
 metadata:
@@ -16,6 +17,9 @@ spec:
       address: [1 Main Street, 10115 Berlin]
       email: billing@platform.example
     numberPrefix: INV
+    review:
+      to: [finance@platform.example] # Gets the drafts when the grace period begins.
+      holdAbove: {changePercent: "50", amount: "500.00"} # Both must be exceeded.
     delivery:
       s3:
         endpoint: https://s3.platform.example

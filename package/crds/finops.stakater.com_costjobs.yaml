@@ -398,6 +398,49 @@ spec:
                     required:
                     - name
                     type: object
+                  mixedCurrencies:
+                    description: |-
+                      MixedCurrencies lists the accounts and namespaces that are meant to get statements in
+                      several currencies. Any other blocks the close with MixedCurrencies.
+                    items:
+                      description: MixedCurrencies accepts statements in several currencies
+                        for one account or namespace.
+                      properties:
+                        account:
+                          description: Account is the name of a BillingAccount.
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          type: string
+                        currencies:
+                          description: Currencies lists the accepted currencies. A
+                            mix with any other still blocks the close.
+                          items:
+                            description: A Currency is an ISO 4217 code, such as EUR.
+                            maxLength: 16
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be an ISO 4217 code of three capital letters,
+                                such as EUR
+                              rule: self.matches('^[A-Z]{3}$') && self != 'XXX'
+                          maxItems: 10
+                          minItems: 2
+                          type: array
+                          x-kubernetes-list-type: set
+                        namespace:
+                          description: Namespace is the name of a namespace without
+                            a BillingAccount.
+                          maxLength: 63
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          type: string
+                      required:
+                      - currencies
+                      type: object
+                      x-kubernetes-validations:
+                      - message: set either account or namespace
+                        rule: has(self.account) != has(self.__namespace__)
+                    maxItems: 500
+                    type: array
+                    x-kubernetes-list-type: atomic
                   numberPrefix:
                     description: |-
                       NumberPrefix precedes the counter in a statement's number. If omitted, it is that of
@@ -408,9 +451,62 @@ spec:
                     - message: must be letters, digits and . _ / -, starting with
                         a letter or digit, such as INV
                       rule: self.matches('^([A-Za-z0-9][-A-Za-z0-9._/]*|-)$')
+                  review:
+                    description: Review mails drafts before the close, and holds it
+                      if a total changes too much.
+                    properties:
+                      holdAbove:
+                        description: |-
+                          HoldAbove blocks the close with NeedsReview if the total of an account or namespace differs
+                          from its last statement in that currency by more than both limits.
+                        properties:
+                          amount:
+                            description: Amount is the limit in units of each statement's
+                              currency, such as "500.00".
+                            maxLength: 37
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be a quoted plain decimal below a trillion,
+                                such as "800.00"
+                              rule: self.matches('^[0-9]{1,12}([.][0-9]{1,18})?$')
+                          changePercent:
+                            description: ChangePercent is the limit as a percentage
+                              of the last statement, such as "50".
+                            maxLength: 37
+                            type: string
+                            x-kubernetes-validations:
+                            - message: must be a quoted plain decimal with at most
+                                18 digits on each side of the point, such as "0.031"
+                              rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                        required:
+                        - amount
+                        - changePercent
+                        type: object
+                      to:
+                        description: To receives the drafts of all customers when
+                          the grace period begins, through delivery.mail.
+                        items:
+                          description: An EmailAddress is a mail address without a
+                            display name.
+                          maxLength: 254
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be one mail address, such as billing@acme.example
+                            rule: self.matches('^[-A-Za-z0-9.!#$%&*+/=?^_{|}~\\x27]+@[A-Za-z0-9][-A-Za-z0-9.]*$')
+                        maxItems: 20
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set to, holdAbove or both
+                      rule: has(self.to) && size(self.to) > 0 || has(self.holdAbove)
                 required:
                 - issuer
                 type: object
+                x-kubernetes-validations:
+                - message: 'review.to needs a mail server: set delivery.mail'
+                  rule: '!has(self.review) || !has(self.review.to) || size(self.review.to)
+                    == 0 || has(self.delivery) && has(self.delivery.mail)'
               openCostFetchTimeout:
                 default: 2m
                 description: OpenCostFetchTimeout is the timeout for fetching and
@@ -538,7 +634,7 @@ spec:
                 description: |-
                   Conditions report whether the CronJob and its Secret match the spec (Ready) and
                   whether the last reconcile succeeded (Synced). For the outcome of a run, see
-                  lastExecutionStatus. The type MonthClose adds MonthClosed, CloseWarnings and Delivered.
+                  lastExecutionStatus. The type MonthClose adds MonthClosed, CloseWarnings, Delivered and DraftsSent.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -694,6 +790,109 @@ spec:
                       no result yet.
                     format: int32
                     type: integer
+                  review:
+                    description: Review is the state of the next month from its end
+                      until its close, if spec.monthClose.review is set.
+                    properties:
+                      approval:
+                        description: |-
+                          Approval is the value of the annotation finops.stakater.com/approve-close that approves the
+                          held totals. It changes with them.
+                        type: string
+                      approved:
+                        description: Approved is true if the annotation had that value
+                          in the last run.
+                        type: boolean
+                      drafts:
+                        description: Drafts is the progress of the mail to each address.
+                        items:
+                          description: A DraftDelivery is the progress of a month's
+                            drafts to one address.
+                          properties:
+                            division:
+                              description: Division identifies which drafts each message
+                                has.
+                              type: string
+                            error:
+                              description: Error is why the last attempt failed.
+                              type: string
+                            messages:
+                              description: Messages is the number of messages into
+                                which the drafts are divided.
+                              format: int32
+                              type: integer
+                            sent:
+                              description: Sent counts those that the mail server
+                                has accepted.
+                              format: int32
+                              type: integer
+                            to:
+                              description: To is the address.
+                              type: string
+                            unconfirmed:
+                              description: Unconfirmed counts the copies of the next
+                                message that may have arrived.
+                              format: int32
+                              type: integer
+                          required:
+                          - to
+                          type: object
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      held:
+                        description: Held lists the 100 of them that changed most.
+                        items:
+                          description: A HeldTotal is a total whose change exceeds
+                            holdAbove.
+                          properties:
+                            account:
+                              description: Account is the name of the BillingAccount.
+                              type: string
+                            currency:
+                              description: Currency is that of the amounts.
+                              type: string
+                            largestChanges:
+                              description: LargestChanges lists the meters or kinds
+                                of lines that changed most, such as "cpuHour +900.00".
+                              items:
+                                type: string
+                              type: array
+                              x-kubernetes-list-type: atomic
+                            namespace:
+                              description: Namespace is the name of a namespace without
+                                a BillingAccount.
+                              type: string
+                            previousTotal:
+                              description: PreviousTotal is that of the last statement,
+                                or zero.
+                              type: string
+                            total:
+                              description: Total is what the close would bill, in
+                                currency units.
+                              type: string
+                          required:
+                          - currency
+                          - previousTotal
+                          - total
+                          type: object
+                        maxItems: 100
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      heldTotals:
+                        description: HeldTotals counts the totals whose change exceeds
+                          holdAbove.
+                        format: int32
+                        type: integer
+                      month:
+                        description: Month is the month under review.
+                        maxLength: 16
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be a month such as 2027-01
+                          rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                    required:
+                    - month
+                    type: object
                   warnings:
                     additionalProperties:
                       format: int32

@@ -156,6 +156,12 @@ func TestChartWithMonthClose(t *testing.T) {
 	equal(t, "its egress", "25 465 587 2525 9000", o.get(t, "NetworkPolicy/finops-operator-collectors", "{.spec.egress[-2:].ports[*].port}"))
 }
 
+func TestChartStarterValuesReviewTheClose(t *testing.T) {
+	o := render(t, "--values="+root+"cluster/charts/provider-finops/values-month-close.yaml")
+	equal(t, "the review", `{"holdAbove":{"amount":"500.00","changePercent":"50"},"to":["finance@platform.example"]}`,
+		o.get(t, "CostJob/month-close-hourly", "{.spec.monthClose.review}"))
+}
+
 // The Offering must be admitted before the controller runs, and outlive the release.
 func TestChartBillsAllNamespaces(t *testing.T) {
 	o := render(t, "--namespace=billing", "--set=billAllNamespaces.enabled=true")

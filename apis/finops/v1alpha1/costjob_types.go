@@ -213,7 +213,7 @@ type CostJobStatus struct {
 
 	// Conditions report whether the CronJob and its Secret match the spec (Ready) and
 	// whether the last reconcile succeeded (Synced). For the outcome of a run, see
-	// lastExecutionStatus. The type MonthClose adds MonthClosed, CloseWarnings and Delivered.
+	// lastExecutionStatus. The type MonthClose adds MonthClosed, CloseWarnings, Delivered and DraftsSent.
 	// +optional
 	// +listType=map
 	// +listMapKey=type

@@ -4,6 +4,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// AnnotationApproveClose on a CostJob approves the held totals of a month. Its value is
+// status.monthClose.review.approval.
+const AnnotationApproveClose = "finops.stakater.com/approve-close"
+
 // Conditions of a CostJob of type MonthClose. Its runs write them.
 const (
 	// TypeMonthClosed is True if every month that is due is closed.
@@ -15,6 +19,10 @@ const (
 	// TypeDelivered is True if no delivery is pending or failed. It is absent while there is
 	// no destination and nothing to deliver.
 	TypeDelivered = "Delivered"
+
+	// TypeDraftsSent is True once every address in review.to has the drafts of the month that has
+	// ended. The close removes it, unless some drafts were not sent.
+	TypeDraftsSent = "DraftsSent"
 )
 
 // Reasons for the conditions and events of a CostJob of type MonthClose.
@@ -42,9 +50,22 @@ const (
 
 	// ReasonDeliveryFailed means that the last attempt of some deliveries failed.
 	ReasonDeliveryFailed = "DeliveryFailed"
+
+	// ReasonDraftsSent means that the mail server has accepted all drafts.
+	ReasonDraftsSent = "DraftsSent"
+
+	// ReasonDraftsPending means that the drafts wait for the month's charges, or are being sent.
+	ReasonDraftsPending = "DraftsPending"
+
+	// ReasonDraftsFailed means that the last attempt to send the drafts to some address failed.
+	ReasonDraftsFailed = "DraftsFailed"
+
+	// ReasonClosedWithoutDrafts means that a run closed a month whose drafts were not all sent.
+	ReasonClosedWithoutDrafts = "ClosedWithoutDrafts"
 )
 
-// MonthClose configures the unattended close. It cannot override a blocker.
+// MonthClose configures the unattended close. It overrides no blocker but those of mixedCurrencies.
+// +kubebuilder:validation:XValidation:rule="!has(self.review) || !has(self.review.to) || size(self.review.to) == 0 || has(self.delivery) && has(self.delivery.mail)",message="review.to needs a mail server: set delivery.mail"
 type MonthClose struct {
 	// Issuer is printed on the statements. An omitted detail is that of the previous close; "-" removes
 	// an address or a tax ID.
@@ -73,6 +94,63 @@ type MonthClose struct {
 	// Delivery lists the destinations of the months that are closed from now on.
 	// +optional
 	Delivery Delivery `json:"delivery,omitzero"`
+
+	// Review mails drafts before the close, and holds it if a total changes too much.
+	// +optional
+	Review *Review `json:"review,omitempty"`
+
+	// MixedCurrencies lists the accounts and namespaces that are meant to get statements in
+	// several currencies. Any other blocks the close with MixedCurrencies.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=500
+	MixedCurrencies []MixedCurrencies `json:"mixedCurrencies,omitempty"`
+}
+
+// Review configures the checks that precede a close.
+// +kubebuilder:validation:XValidation:rule="has(self.to) && size(self.to) > 0 || has(self.holdAbove)",message="set to, holdAbove or both"
+type Review struct {
+	// To receives the drafts of all customers when the grace period begins, through delivery.mail.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=20
+	To []EmailAddress `json:"to,omitempty"`
+
+	// HoldAbove blocks the close with NeedsReview if the total of an account or namespace differs
+	// from its last statement in that currency by more than both limits.
+	// +optional
+	HoldAbove *HoldAbove `json:"holdAbove,omitempty"`
+}
+
+// HoldAbove limits the rise or fall of a total.
+type HoldAbove struct {
+	// ChangePercent is the limit as a percentage of the last statement, such as "50".
+	ChangePercent Decimal `json:"changePercent"`
+
+	// Amount is the limit in units of each statement's currency, such as "500.00".
+	Amount Amount `json:"amount"`
+}
+
+// MixedCurrencies accepts statements in several currencies for one account or namespace.
+// +kubebuilder:validation:XValidation:rule="has(self.account) != has(self.__namespace__)",message="set either account or namespace"
+type MixedCurrencies struct {
+	// Account is the name of a BillingAccount.
+	// +optional
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	Account string `json:"account,omitempty"`
+
+	// Namespace is the name of a namespace without a BillingAccount.
+	// +optional
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	Namespace string `json:"namespace,omitempty"`
+
+	// Currencies lists the accepted currencies. A mix with any other still blocks the close.
+	// +listType=set
+	// +kubebuilder:validation:MinItems=2
+	// +kubebuilder:validation:MaxItems=10
+	Currencies []Currency `json:"currencies"`
 }
 
 // An Issuer is the sender of statements.
@@ -270,4 +348,92 @@ type MonthCloseStatus struct {
 	// FailedDeliveries counts the deliveries whose last attempt failed.
 	// +optional
 	FailedDeliveries int32 `json:"failedDeliveries,omitempty"`
+
+	// Review is the state of the next month from its end until its close, if spec.monthClose.review is set.
+	// +optional
+	Review *ReviewStatus `json:"review,omitempty"`
 }
+
+// ReviewStatus is the state of a month that has ended and is still open.
+type ReviewStatus struct {
+	// Month is the month under review.
+	Month Month `json:"month"`
+
+	// Approval is the value of the annotation finops.stakater.com/approve-close that approves the
+	// held totals. It changes with them.
+	// +optional
+	Approval string `json:"approval,omitempty"`
+
+	// Approved is true if the annotation had that value in the last run.
+	// +optional
+	Approved bool `json:"approved,omitempty"`
+
+	// HeldTotals counts the totals whose change exceeds holdAbove.
+	// +optional
+	HeldTotals int32 `json:"heldTotals,omitempty"`
+
+	// Held lists the 100 of them that changed most.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=100
+	Held []HeldTotal `json:"held,omitempty"`
+
+	// Drafts is the progress of the mail to each address.
+	// +optional
+	// +listType=atomic
+	Drafts []DraftDelivery `json:"drafts,omitempty"`
+}
+
+// A HeldTotal is a total whose change exceeds holdAbove.
+type HeldTotal struct {
+	// Account is the name of the BillingAccount.
+	// +optional
+	Account string `json:"account,omitempty"`
+
+	// Namespace is the name of a namespace without a BillingAccount.
+	// +optional
+	Namespace string `json:"namespace,omitempty"`
+
+	// Currency is that of the amounts.
+	Currency string `json:"currency"`
+
+	// Total is what the close would bill, in currency units.
+	Total string `json:"total"`
+
+	// PreviousTotal is that of the last statement, or zero.
+	PreviousTotal string `json:"previousTotal"`
+
+	// LargestChanges lists the meters or kinds of lines that changed most, such as "cpuHour +900.00".
+	// +optional
+	// +listType=atomic
+	LargestChanges []string `json:"largestChanges,omitempty"`
+}
+
+// A DraftDelivery is the progress of a month's drafts to one address.
+type DraftDelivery struct {
+	// To is the address.
+	To string `json:"to"`
+
+	// Messages is the number of messages into which the drafts are divided.
+	// +optional
+	Messages int32 `json:"messages,omitempty"`
+
+	// Sent counts those that the mail server has accepted.
+	// +optional
+	Sent int32 `json:"sent,omitempty"`
+
+	// Unconfirmed counts the copies of the next message that may have arrived.
+	// +optional
+	Unconfirmed int32 `json:"unconfirmed,omitempty"`
+
+	// Division identifies which drafts each message has.
+	// +optional
+	Division string `json:"division,omitempty"`
+
+	// Error is why the last attempt failed.
+	// +optional
+	Error string `json:"error,omitempty"`
+}
+
+// Done reports whether all messages were sent.
+func (d *DraftDelivery) Done() bool { return d.Messages > 0 && d.Sent >= d.Messages }

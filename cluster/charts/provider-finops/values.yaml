@@ -86,7 +86,8 @@ costJobs:
   monthClose:
     # Closes each month, permanently, and delivers its statements.
     enabled: false
-    # Any fields of a CostJob's spec except type. It needs monthClose.issuer.name.
+    # Any fields of a CostJob's spec except type. It needs monthClose.issuer.name. Start from
+    # values-month-close.yaml, which also has drafts and a hold on totals that jump.
     spec:
       interval: 1h
 

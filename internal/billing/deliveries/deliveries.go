@@ -88,8 +88,8 @@ func (s Store) Cancel(ctx context.Context, f Filter) (int64, error) {
 // maxError limits a stored error, which may quote a server, in characters.
 const maxError = 500
 
-// printable returns one line of valid UTF-8 with at most maxError characters.
-func printable(text string) string {
+// Printable returns one line of valid UTF-8 with at most maxError characters.
+func Printable(text string) string {
 	runes := []rune(strings.Join(strings.FieldsFunc(text, unicode.IsControl), " "))
 	if len(runes) > maxError {
 		runes = append(runes[:maxError-1], '…')

@@ -105,7 +105,7 @@ func (s Store) Record(ctx context.Context, d delivery.Delivery, stage delivery.S
 	if failure != nil {
 		sql = sqlFile("fail")
 		args = pgx.NamedArgs{
-			"error":     printable(failure.Error()),
+			"error":     Printable(failure.Error()),
 			"backs_off": stage == delivery.NotAccepted || stage == delivery.Unconfirmed,
 			"not_sent":  stage == delivery.NotSent || stage == delivery.NotAccepted,
 		}

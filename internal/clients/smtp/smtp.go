@@ -1,4 +1,4 @@
-// Package smtp sends mail with one attachment. Its errors do not contain the credentials.
+// Package smtp sends mail with at most one attachment. Its errors do not contain the credentials.
 package smtp
 
 import (
@@ -55,7 +55,7 @@ type Message struct {
 	Subject, Text     string
 	Date              time.Time
 
-	FileName, FileType string
+	FileName, FileType string // Empty without an attachment.
 	File               []byte
 }
 
@@ -207,7 +207,9 @@ func (m Message) build() (*mail.Msg, error) {
 	message.Subject(oneLine(m.Subject))
 	message.SetGenHeader("Auto-Submitted", "auto-generated") // Suppresses out-of-office replies; see RFC 3834.
 	message.SetBodyString(mail.TypeTextPlain, m.Text)
-	message.AttachReadSeeker(m.FileName, bytes.NewReader(m.File), mail.WithFileContentType(mail.ContentType(m.FileType)))
+	if m.FileName != "" {
+		message.AttachReadSeeker(m.FileName, bytes.NewReader(m.File), mail.WithFileContentType(mail.ContentType(m.FileType)))
+	}
 	return message, nil
 }
 

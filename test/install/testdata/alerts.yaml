@@ -163,6 +163,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="FinOpsMonthCloseBlocked"}', value: 1}
           - {labels: '{alertname="FinOpsMonthCloseOverdue"}', value: 1}
+  - name: drafts fail, and totals are held before and after the month is due
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_month_close_failed_drafts{name="close"}', values: 1x12 0x24}
+      - {series: 'finops_month_close_held_totals{name="close"}', values: 2x36}
+      - {series: 'finops_month_close_blockers{name="close", reason="NeedsReview"}', values: _x24 2x12}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{alertname="FinOpsMonthCloseNeedsReview"}', value: 1}
+          - {labels: '{alertname="FinOpsDraftsFailed"}', value: 1}
+      - expr: *firing
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{alertname="FinOpsMonthCloseBlocked"}', value: 1}
   - name: a close has warnings for a day, and its deliveries fail or never end
     interval: 5m
     input_series:

@@ -65,6 +65,20 @@ Budget alerts look back 15 minutes, so that a restart does not resolve and repea
   labels: {severity: info}
   annotations:
     summary: A month was closed with warnings. Check the CloseWarnings condition of the CostJob.
+- alert: FinOpsMonthCloseNeedsReview
+  expr: >-
+    max by (namespace, name) (finops_month_close_held_totals) > 0
+    unless max by (namespace, name) (finops_month_close_blockers{reason="NeedsReview"})
+  for: 15m
+  labels: {severity: info}
+  annotations:
+    summary: Totals need approval before the month is due. Check status.monthClose.review of the CostJob.
+- alert: FinOpsDraftsFailed
+  expr: max by (namespace, name) (finops_month_close_failed_drafts) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: Draft statements were not sent for review. Check the DraftsSent condition of the CostJob.
 - alert: FinOpsDeliveriesFailed
   expr: max by (namespace, name) (finops_month_close_deliveries{state="failed"}) > 0
   for: 15m

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -25,6 +27,10 @@ type progress struct {
 	replaced   bool           // Another CostJob ran before this one.
 	blockers   []bill.Blocker // What blocks the close of next.
 	err        error          // The error from closing next.
+
+	hold          statements.Hold // From the last attempt to close.
+	review        *review         // Of next; nil unless it has ended and the spec asks for a review.
+	withoutDrafts bill.Month      // The last month that this run closed before its drafts were sent.
 }
 
 func (r *run) start(ctx context.Context) (*progress, error) {
@@ -58,24 +64,43 @@ func (r *run) closeDue(ctx context.Context, p *progress) error {
 	for ; !r.Started.Before(p.next.End().Add(grace(r.spec))); p.next = p.next.Next() {
 		err := r.closeNext(ctx, p)
 		if refusal, ok := errors.AsType[*bill.RefusalError](err); ok {
-			p.blockers = unattended(refusal.Blockers)
+			r.block(p, refusal.Blockers)
 			return nil
 		}
 		if err != nil {
 			return fmt.Errorf("cannot close %s: %w", p.next, err)
 		}
 	}
-	return nil
+	return r.checkInGrace(ctx, p)
+}
+
+func (r *run) block(p *progress, blockers []bill.Blocker) {
+	p.blockers = unattended(blockers)
+	// A month with CloseMissing may have been issued, so it gets no drafts.
+	if r.spec.Review != nil && blockers[0].Reason != ReasonCloseMissing {
+		p.review = &review{hold: p.hold, blockers: blockers}
+	}
+}
+
+// request returns the complete request for the close of a month.
+func (r *run) request(ctx context.Context, month bill.Month) (statements.CloseRequest, error) {
+	q := request(r.spec, month, r.Started)
+	q.Approval = strings.TrimSpace(r.CostJob.Annotations[v1alpha1.AnnotationApproveClose])
+	s := audit.Settings{Database: r.Settings.Database, ClusterID: r.billing.ClusterID, Aggregation: r.billing.Aggregation}
+	var err error
+	if q.HoldAbove, err = threshold(r.spec); err != nil {
+		return q, err
+	}
+	if _, s.OtherLedgers, err = postgres.Locate(ctx, s.Database); err != nil {
+		return q, err
+	}
+	q.Duplicates, err = audit.DuplicateLedgers(ctx, s, audit.Request{From: month.Start(), To: month.End()})
+	return q, err
 }
 
 func (r *run) closeNext(ctx context.Context, p *progress) error {
-	s := audit.Settings{Database: r.Settings.Database, ClusterID: r.billing.ClusterID, Aggregation: r.billing.Aggregation}
-	var err error
-	if _, s.OtherLedgers, err = postgres.Locate(ctx, s.Database); err != nil {
-		return err
-	}
-	q := request(r.spec, p.next, r.Started)
-	if q.Duplicates, err = audit.DuplicateLedgers(ctx, s, audit.Request{From: q.Month.Start(), To: q.Month.End()}); err != nil {
+	q, err := r.request(ctx, p.next)
+	if err != nil {
 		return err
 	}
 	// A close covers all earlier months. A new installation leaves them open for a backfill or a
@@ -84,6 +109,7 @@ func (r *run) closeNext(ctx context.Context, p *progress) error {
 		dryRun := q
 		dryRun.DryRun = true
 		preview, err := statements.Close(ctx, r.billing, dryRun)
+		p.hold = preview.Hold
 		if err != nil {
 			return err
 		}
@@ -100,8 +126,12 @@ func (r *run) closeNext(ctx context.Context, p *progress) error {
 		})
 	}
 	closed, err := statements.Close(ctx, r.billing, q)
+	p.hold = closed.Hold
 	if err != nil {
 		return err
+	}
+	if closed.Created && len(closed.Statements) > 0 && !r.newDraftMailing(q.Month).done() {
+		p.withoutDrafts = q.Month
 	}
 	p.lastClosed = q.Month
 	r.Log.Info("The month is closed", "month", closed.Period, "statements", len(closed.Statements), "byThisRun", closed.Created)
@@ -118,6 +148,8 @@ func unattended(blockers []bill.Blocker) []bill.Blocker {
 		switch b.Reason {
 		case statements.ReasonEarlierMonthOpen:
 			b.Message = "This month precedes the CostJob's first month and has something to bill. Close it with kubectl finops close, or set spec.monthClose.firstMonth to close and deliver it."
+		case statements.ReasonMixedCurrencies:
+			b.Message += " If this is intended, list it in spec.monthClose.mixedCurrencies."
 		case statements.ReasonCurrencyUnknown:
 			b.Message += " That is a flag of kubectl finops close."
 		}

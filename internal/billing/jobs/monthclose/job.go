@@ -1,9 +1,10 @@
 // Package monthclose implements --mode=closejob, which closes the months that are due and
-// delivers their statements.
+// delivers their statements. Before that, it mails their drafts for review.
 //
-// Each step finds its work in the database, so a run can be interrupted at any point. A delivery
-// is recorded after it is made: a crash in between repeats it. Blockers and failed deliveries do
-// not fail a run, because they have their own conditions and an immediate retry does not help.
+// Each step finds its work in the database or the status, so a run can be interrupted at any point.
+// A delivery is recorded after it is made: a crash in between repeats it. Blockers and failed
+// deliveries do not fail a run, because they have their own conditions and an immediate retry does
+// not help.
 package monthclose
 
 import (
@@ -77,7 +78,7 @@ func (r *run) do(ctx context.Context) error {
 	}
 	// Neither a failed close nor an unavailable API server holds up the deliveries.
 	p.err = r.closeDue(ctx, p)
-	return errors.Join(p.err, r.reportClose(ctx, p), r.deliver(ctx))
+	return errors.Join(p.err, r.reportClose(ctx, p), r.deliver(ctx), r.mailDrafts(ctx, p))
 }
 
 // checkCostJob returns an error unless this CostJob may close months.

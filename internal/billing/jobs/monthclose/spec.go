@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
 	"github.com/provider-finops/provider-finops/internal/clients/smtp"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -60,14 +61,51 @@ func Validate(spec *v1alpha1.MonthClose) error {
 			}
 		}
 	}
+	return errors.Join(append(errs, validateReview(spec))...)
+}
+
+func validateReview(spec *v1alpha1.MonthClose) error {
+	if spec.Review == nil {
+		return nil
+	}
+	_, err := threshold(spec)
+	errs := []error{err}
+	if len(spec.Review.To) > 0 && spec.Delivery.Mail == nil {
+		errs = append(errs, errors.New("spec.monthClose.review.to needs a mail server: set spec.monthClose.delivery.mail"))
+	}
+	for i, to := range spec.Review.To {
+		if err := smtp.CheckAddress(string(to)); err != nil {
+			errs = append(errs, fmt.Errorf("invalid spec.monthClose.review.to[%d]: %w", i, err))
+		}
+	}
 	return errors.Join(errs...)
+}
+
+// threshold returns nil if the spec holds no totals.
+func threshold(spec *v1alpha1.MonthClose) (t *statement.Threshold, err error) {
+	if spec.Review == nil || spec.Review.HoldAbove == nil {
+		return t, nil
+	}
+	t = &statement.Threshold{}
+	if t.Percent, err = decimal.Parse(string(spec.Review.HoldAbove.ChangePercent)); err != nil {
+		return nil, fmt.Errorf("invalid spec.monthClose.review.holdAbove.changePercent: %w", err)
+	}
+	if t.Amount, err = decimal.Parse(string(spec.Review.HoldAbove.Amount)); err != nil {
+		return nil, fmt.Errorf("invalid spec.monthClose.review.holdAbove.amount: %w", err)
+	}
+	return t, nil
 }
 
 // request never sets Allow or AssumeCurrency: only a person may override a blocker.
 func request(spec *v1alpha1.MonthClose, month bill.Month, now time.Time) statements.CloseRequest {
+	var mixes []statements.CurrencyMix
+	for _, mix := range spec.MixedCurrencies {
+		mixes = append(mixes, statements.CurrencyMix{Account: mix.Account, Namespace: mix.Namespace, Currencies: texts(mix.Currencies)})
+	}
 	return statements.CloseRequest{
 		Month: month, Now: now, Grace: grace(spec), Issuer: string(spec.Issuer.Name), NumberPrefix: spec.NumberPrefix,
-		IssuerDetails: statement.IssuerDetails{Address: texts(spec.Issuer.Address), Email: string(spec.Issuer.Email), TaxID: string(spec.Issuer.TaxID)},
+		IssuerDetails:   statement.IssuerDetails{Address: texts(spec.Issuer.Address), Email: string(spec.Issuer.Email), TaxID: string(spec.Issuer.TaxID)},
+		MixedCurrencies: mixes,
 	}
 }
 

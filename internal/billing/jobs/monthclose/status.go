@@ -34,7 +34,7 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 		Type: v1alpha1.TypeMonthClosed, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoMonthDue,
 		Message: fmt.Sprintf("%s is due at %s", p.next, p.next.End().Add(grace(r.spec)).Format(time.RFC3339)),
 	}
-	blockers, lines := summarize(p.blockers)
+	blockers, lines := r.summarizeBlockers(p)
 	switch {
 	case p.err != nil:
 		closed = falseCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseFailed, p.err.Error())
@@ -47,11 +47,13 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 			r.emit(ctx, execution.Warning(v1alpha1.ReasonCloseBlocked, intro+line))
 		}
 	}
+	r.announceReview(ctx, p)
 	warnings, lines, err := r.warnings(ctx, p.lastClosed)
 	return cmp.Or(r.updateStatus(ctx, func(j *v1alpha1.CostJob, s *v1alpha1.MonthCloseStatus) {
 		j.Report(closed)
 		s.NextMonth = v1alpha1.Month(p.next.String())
 		s.Blockers = blockers
+		r.setReview(j, s, p)
 		if !p.lastClosed.IsZero() {
 			s.LastClosed = v1alpha1.Month(p.lastClosed.String())
 		}
@@ -68,6 +70,16 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 			Message: p.lastClosed.String() + ": " + strings.Join(lines, "\n"),
 		})
 	}), err)
+}
+
+// summarizeBlockers is like summarize, but describes each held total in a line of its own.
+func (r *run) summarizeBlockers(p *progress) (counts map[string]int32, lines []string) {
+	counts, _ = summarize(p.blockers)
+	_, lines = summarize(slices.DeleteFunc(slices.Clone(p.blockers), func(b bill.Blocker) bool { return b.Reason == statements.ReasonNeedsReview }))
+	if counts[statements.ReasonNeedsReview] > 0 {
+		lines = append(lines, r.describeHold(p.hold, maxHeldInMessage)...)
+	}
+	return counts, lines
 }
 
 // warnings summarizes the warnings that are stored with a month's close. They include the blockers

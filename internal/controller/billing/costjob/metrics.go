@@ -33,6 +33,8 @@ func (collector) Describe(out chan<- *prometheus.Desc) {
 	out <- closeBlockers
 	out <- closeWarnings
 	out <- openDeliveries
+	out <- heldTotals
+	out <- failedDrafts
 }
 
 // Collect implements prometheus.Collector.

@@ -25,6 +25,12 @@ var (
 
 	openDeliveries = prometheus.NewDesc("finops_month_close_deliveries",
 		"Deliveries of statements and exports that are pending or failed.", []string{"namespace", "name", "state"}, nil)
+
+	heldTotals = prometheus.NewDesc("finops_month_close_held_totals",
+		"Totals of the month under review that wait for approval, also in its grace period.", []string{"namespace", "name"}, nil)
+
+	failedDrafts = prometheus.NewDesc("finops_month_close_failed_drafts",
+		"Addresses to which the drafts of the month under review could not be sent.", []string{"namespace", "name"}, nil)
 )
 
 // collectMonthClose reports the active CostJob of type MonthClose. The deadline needs no run, so
@@ -51,6 +57,20 @@ func (c collector) collectMonthClose(out chan<- prometheus.Metric, jobs []v1alph
 	}
 	gauge(openDeliveries, float64(s.PendingDeliveries), string(delivery.Pending))
 	gauge(openDeliveries, float64(s.FailedDeliveries), string(delivery.Failed))
+	if s.Review == nil {
+		return
+	}
+	var held, failed float64
+	if !s.Review.Approved {
+		held = float64(s.Review.HeldTotals)
+	}
+	for _, d := range s.Review.Drafts {
+		if d.Error != "" {
+			failed++
+		}
+	}
+	gauge(heldTotals, held)
+	gauge(failedDrafts, failed)
 }
 
 // checkMonthClose repeats the webhook's validation. For other types, it removes what runs wrote
@@ -58,7 +78,7 @@ func (c collector) collectMonthClose(out chan<- prometheus.Metric, jobs []v1alph
 func checkMonthClose(j *v1alpha1.CostJob) error {
 	if j.Spec.Type != v1alpha1.CostJobTypeMonthClose {
 		j.Status.MonthClose = nil
-		for _, condition := range []string{v1alpha1.TypeMonthClosed, v1alpha1.TypeCloseWarnings, v1alpha1.TypeDelivered} {
+		for _, condition := range []string{v1alpha1.TypeMonthClosed, v1alpha1.TypeCloseWarnings, v1alpha1.TypeDelivered, v1alpha1.TypeDraftsSent} {
 			apimeta.RemoveStatusCondition(&j.Status.Conditions, condition)
 		}
 		return nil

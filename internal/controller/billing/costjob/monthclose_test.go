@@ -60,6 +60,7 @@ func TestMonthCloseMetrics(t *testing.T) {
 	ran, later := closeJob("close", 1), closeJob("close", 1)
 	ran.Status.MonthClose = &v1alpha1.MonthCloseStatus{
 		LastClosed: "2027-02", NextMonth: "2027-03", Blockers: map[string]int32{"HoursMissing": 2}, Warnings: map[string]int32{"NoUsage": 1}, FailedDeliveries: 3,
+		Review: &v1alpha1.ReviewStatus{HeldTotals: 4, Drafts: []v1alpha1.DraftDelivery{{Error: "refused"}, {}}},
 	}
 	later.Spec.MonthClose.FirstMonth = "2027-06"
 	for name, tc := range map[string]struct {
@@ -71,7 +72,7 @@ func TestMonthCloseMetrics(t *testing.T) {
 		"StartsLater":       {later, map[string]float64{"deadline_timestamp_seconds close ns": deadline(7, 2)}},
 		"Ran": {ran, map[string]float64{
 			"deadline_timestamp_seconds close ns": deadline(4, 2), "blockers close ns HoursMissing": 2, "warnings close ns 2027-02 NoUsage": 1,
-			"deliveries close ns failed": 3, "deliveries close ns pending": 0,
+			"deliveries close ns failed": 3, "deliveries close ns pending": 0, "held_totals close ns": 4, "failed_drafts close ns": 1,
 		}},
 	} {
 		registry := prometheus.NewPedanticRegistry()

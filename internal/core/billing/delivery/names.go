@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // Key returns the object key of an item. file is its name, which is escaped like clusterID.
@@ -36,6 +38,15 @@ func escape(text string) string {
 // that a mailbox can drop duplicates. A resend gets another, as does a statement that is
 // issued again after a restore of the database.
 func MessageID(clusterID string, d Delivery, closedAt time.Time, from string) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %d %q %d", clusterID, d.Number, closedAt.Unix(), d.Destination, d.Resends))
+	return messageID(fmt.Sprintf("%q %q %d %q %d", clusterID, d.Number, closedAt.Unix(), d.Destination, d.Resends), from)
+}
+
+// DraftMessageID is like [MessageID], for one part of a month's drafts.
+func DraftMessageID(clusterID string, month bill.Month, part, to, from string) string {
+	return messageID(fmt.Sprintf("draft %q %s %q %q", clusterID, month, part, to), from)
+}
+
+func messageID(identity, from string) string {
+	sum := sha256.Sum256([]byte(identity))
 	return fmt.Sprintf("%x@%s", sum[:16], from[strings.LastIndex(from, "@")+1:])
 }
