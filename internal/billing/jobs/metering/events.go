@@ -19,7 +19,7 @@ const (
 	// ReasonPriceBookNotActive reports hours priced with an inactive PriceBook.
 	ReasonPriceBookNotActive = "PriceBookNotActive"
 
-	// ReasonMeterFailed reports hours that could not be measured. Later runs retry them.
+	// ReasonMeterFailed reports hours that could not be measured or priced. Later runs retry them.
 	ReasonMeterFailed = "MeterFailed"
 
 	// ReasonUsageMissing reports past hours in which the health query was empty. Later runs

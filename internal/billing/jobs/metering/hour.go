@@ -104,7 +104,7 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 		SumPerUnit:   m.meter.SumPerUnit(),
 	}}
 	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, healthy, m.Pinned, m.Started)
-	if m.held(h) {
+	if m.held(h) || m.checkRates(h) != nil {
 		after.State = collection.Open
 	}
 

@@ -25,6 +25,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/rates"
 	"github.com/provider-finops/provider-finops/internal/billing/measure"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 const (
@@ -70,6 +72,7 @@ type run struct {
 
 	clusterID string
 	book      rates.Book
+	versions  charge.PriceBooks // The rates of book's versions. Nil without a Counter.
 }
 
 func (r *run) do(ctx context.Context) error {
@@ -82,6 +85,11 @@ func (r *run) do(ctx context.Context) error {
 	}
 	if err := r.resolvePriceBook(ctx); err != nil {
 		return err
+	}
+	if slices.ContainsFunc(meters, func(m *meterRun) bool { return m.meter.Kind == meter.Counter }) {
+		if r.versions, err = postgres.RecordedPriceBooks(ctx, r.Pool, r.clusterID); err != nil {
+			return err
+		}
 	}
 	if _, err := postgres.EnsureMonths(ctx, r.Pool, r.Settings.Limits.Oldest(r.Pinned), r.Pinned); err != nil {
 		return err

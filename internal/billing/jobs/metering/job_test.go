@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/measure"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -52,6 +54,7 @@ func TestRuns(t *testing.T) {
 		"Gauge": testGauge, "Edit": testEdit, "SettleDelay": testSettleDelay, "Doubt": testDoubt, "BadMeters": testBadMeters,
 		"GivenUp": testGivenUp, "Deleted": testDeleted, "Slow": testSlow, "Interrupted": testInterrupted, "TooManyMeters": testTooManyMeters,
 		"OneSlowHour": testOneSlowHour, "CounterGap": testCounterGap, "LateSamples": testLateSamples, "Containers": testContainers, "Seeded": testSeeded,
+		"UnsuitableRate": testUnsuitableRate,
 	} {
 		t.Run(name, func(t *testing.T) { test(newFixture(t, server), server) })
 	}
@@ -96,6 +99,38 @@ func testGauge(f *fixture, server *promtest.Server) {
 			f.Errorf("%s: got error %v, want a refusal", change, err)
 		}
 	}
+}
+
+// From 01:00, every meter has a rate per month, which does not suit a counter of calls.
+func testUnsuitableRate(f *fixture, server *promtest.Server) {
+	server.Load(f, rising("priced_total", "-1h", "5h"))
+	f.meter("calls", counter("priced_total"))
+	f.meter("disk", gauge("one"))
+	cpu := f.meter("cpu", counter("priced_total"))
+	cpu.Spec.Unit = "CoreHours"
+	f.must(f.kube.Update(f.Context(), cpu))
+
+	var book v1alpha1.PriceBook
+	f.must(f.kube.Get(f.Context(), client.ObjectKey{Namespace: "finops", Name: "tariff"}, &book))
+	book.Spec.CustomRates = []v1alpha1.CustomRate{{Meter: "calls", Price: "0.01"}}
+	book.Spec.Scheduled[0].CustomRates = []v1alpha1.CustomRate{
+		{Meter: "calls", Price: "0.01", Per: "Month"}, {Meter: "disk", Price: "1", Per: "Month"}, {Meter: "cpu", Price: "1", Per: "Month"},
+	}
+	f.must(f.kube.Update(f.Context(), &book))
+	const priced = "SELECT extract(hour FROM hour AT TIME ZONE 'UTC')::text FROM custom_meter_hours WHERE meter = 'calls' AND pricebook_id IS NOT NULL ORDER BY hour"
+
+	f.fail("3h", `meter "calls": cannot collect 3 hours`, "PriceBook finops/tariff", "remove per")
+	f.wantHours("calls", "0 final 60", "1 failed 60", "2 failed 60", "3 failed")
+	f.wantHours("cpu", "0 final 60", "1 final 60", "2 final 60", "3 open")
+	f.wantHours("disk", "0 final 1", "1 final 1", "2 final 1", "3 open")
+	f.equal([]string{"0"}, f.query(priced))
+	f.wantEvents("Warning MeterFailed")
+
+	book.Spec.Scheduled[0].CustomRates[0].Per = ""
+	f.must(f.kube.Update(f.Context(), &book))
+	f.run("3h")
+	f.wantHours("calls", "0 final 60", "1 final 60", "2 final 60", "3 open")
+	f.equal([]string{"0", "1", "2", "3"}, f.query(priced))
 }
 
 func testEdit(f *fixture, _ *promtest.Server) {

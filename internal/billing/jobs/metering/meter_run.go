@@ -1,8 +1,10 @@
 package metering
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
@@ -92,6 +95,7 @@ func (m *meterRun) collectNext(ctx context.Context) (bool, error) {
 	if ctx.Err() != nil {
 		return false, context.Cause(ctx) // Do not record a cancellation as a failed hour.
 	}
+	failure = cmp.Or(failure, m.checkRates(h))
 	if failure == nil {
 		return true, nil
 	}
@@ -115,8 +119,25 @@ func (m *meterRun) held(h time.Time) bool {
 	return m.meter.Kind == meter.Counter && h.After(m.first) && !m.at(h.Add(-hour.Length)).Settled()
 }
 
+// checkRates fails if a rate of the hour does not suit the meter. Such an hour is measured, but
+// stays unrated and unsettled, so that the corrected PriceBook prices it.
+func (m *meterRun) checkRates(h time.Time) error {
+	row := m.book.At(h)
+	if row == nil {
+		return nil
+	}
+	measured := meter.Custom{Name: m.ledger.Meter, Kind: m.meter.Kind, Unit: m.unit}
+	for _, rate := range m.versions[row.ID].Custom {
+		if problem := pricing.PeriodProblem(measured, rate.PerMonth); rate.Meter == measured.Name && problem != "" {
+			return fmt.Errorf("cannot use PriceBook %s: %s", m.book.Key, problem)
+		}
+	}
+	return nil
+}
+
+// bookID returns the PriceBook version that prices an hour, or zero.
 func (m *meterRun) bookID(h time.Time) int64 {
-	if row := m.book.At(h); row != nil {
+	if row := m.book.At(h); row != nil && m.checkRates(h) == nil {
 		return row.ID
 	}
 	return 0
