@@ -46,7 +46,7 @@ func (p *Prices) reviewMeters(catalog meter.Catalog) (found []string) {
 		}
 		for _, rate := range rates {
 			check("PriceBook", rate.Meter)
-			if rate.PerMonth && catalog[rate.Meter].Kind == meter.Counter {
+			if pricing.PeriodProblem(catalog[rate.Meter], rate.PerMonth) != "" {
 				found = append(found, fmt.Sprintf("%s is a Counter, but per: Month divides its price by the hours of the month; remove per", rate.Meter))
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -34,5 +35,17 @@ func TestComputeWarnsAboutTheFile(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestMonthlyRateSuitsACounterOfHours(t *testing.T) {
+	prices := parse(t, `{apiVersion: finops.stakater.com/v1alpha1, kind: PriceBook, metadata: {name: tariff}, spec: {currency: EUR, valuationMode: currency,
+  customRates: [{meter: calls, price: "1", per: Month}, {meter: cpu, price: "1", per: Month}]}}`)
+	got := prices.reviewMeters(meter.Catalog{
+		"calls": {Name: "calls", Kind: meter.Counter, Unit: "Calls"},
+		"cpu":   {Name: "cpu", Kind: meter.Counter, Unit: "CoreHours"},
+	})
+	if len(got) != 1 || !strings.HasPrefix(got[0], "calls is a Counter") {
+		t.Errorf("got %q, want one warning about calls", got)
 	}
 }
