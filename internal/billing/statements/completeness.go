@@ -54,6 +54,9 @@ func (d *draft) checkCompleteness(ctx context.Context, snap *store.Snapshot, unb
 			d.blockOn(ReasonChargesNotFinal, f)
 		}
 	}
+	if err := d.checkRebuilt(ctx, snap, unbilled); err != nil {
+		return err
+	}
 	meterGaps, err := d.meterGaps(ctx, snap)
 	if err != nil {
 		return err
