@@ -226,19 +226,10 @@ func (e *Estimate) Forecast() ([]settlement.Line, error) {
 	if !e.hasContracts() {
 		return nil, nil
 	}
-	months := make([]settlement.Month, len(e.months))
-	for i, m := range e.months {
-		// The shares are passed as lines, because dividing the idle cost again would read all charges.
-		lines := slices.DeleteFunc(slices.Clone(e.shares), func(l settlement.Line) bool { return l.Period != m.Month })
-		if i == len(months)-1 {
-			lines = append(lines, e.projection()...)
-		}
-		months[i] = settlement.Month{Month: m.Month, Contract: e.loader.withLines(m.Contract, lines)}
-	}
+	projection := e.projection()
 	e.charges = nil
 	e.projected = nil
-	result, err := settlement.Settle(nil, months...)
-	return result.Lines, err
+	return e.settleContracts(e.months[len(e.months)-1].Month, projection)
 }
 
 // projection returns the lines that turn the last month's charges into the expected ones.

@@ -1,7 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -16,6 +19,7 @@ type AccountSummary struct {
 	Account contract.Account
 
 	MonthToDate, Forecast bill.Sums // Of the given month. Forecast is nil if it cannot be computed.
+	BudgetCost            bill.Sums // MonthToDate with the fees that have accrued. Set with Forecast.
 	LastMonth             bill.Sums
 	LastMonthClosed       bool
 	Credits               []CreditBalance
@@ -112,7 +116,8 @@ func sumAccounts(
 }
 
 // forecastAccounts adds the projected entries to expected, and sets each account's Forecast to its
-// sum. The Forecast is nil if one of the account's Subscriptions cannot be projected.
+// sum. The Forecast is nil if one of the account's Subscriptions cannot be projected. It also sets
+// the BudgetCost.
 func (r *entryReader) forecastAccounts(ctx context.Context, month bill.Month, all map[string]*AccountSummary, expected accountSums) error {
 	chargeables, err := r.chargeables(ctx)
 	if err != nil {
@@ -127,7 +132,14 @@ func (r *entryReader) forecastAccounts(ctx context.Context, month bill.Month, al
 	if err := r.forecastContracts(ctx, expected.add); err != nil {
 		return err
 	}
+	accrued, err := r.accruedOfAccounts(ctx, month, chargeables)
+	if err != nil {
+		return err
+	}
 	for uid, a := range all {
+		if a.BudgetCost, err = budgetCost(a.MonthToDate, accrued[uid]); err != nil {
+			return err
+		}
 		a.Forecast = bill.Sums{}
 		if err := a.Forecast.AddAll(expected[uid]); err != nil {
 			return err
@@ -163,5 +175,22 @@ func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map
 			})
 		}
 	}
+	addRemovedCredits(all, drawn, r.draws)
 	return nil
+}
+
+// addRemovedCredits lists the credits that have draws and are no longer in the spec, so that the
+// status shows all that an account has used. The status has one entry per id.
+func addRemovedCredits(all map[string]*AccountSummary, drawn, estimated contract.Balances) {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(drawn)), maps.Keys(estimated))
+	slices.SortFunc(keys, func(a, b contract.CreditKey) int {
+		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Currency, b.Currency))
+	})
+	for _, key := range keys {
+		a := all[key.AccountUID]
+		if a == nil || drawn[key] == 0 && estimated[key] == 0 || slices.ContainsFunc(a.Credits, func(c CreditBalance) bool { return c.ID == key.ID }) {
+			continue
+		}
+		a.Credits = append(a.Credits, CreditBalance{ID: key.ID, Currency: key.Currency, Drawn: bill.Micros(drawn[key]), Estimated: bill.Micros(estimated[key])})
+	}
 }

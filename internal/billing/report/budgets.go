@@ -6,6 +6,10 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
 // A BudgetCheck is the status of one budget.
@@ -71,4 +75,52 @@ func CheckBudgets(ctx context.Context, s *store.Snapshot, month bill.Month, budg
 		}
 	}
 	return checks, nil
+}
+
+// accruedOfAccounts returns what the fees that have accrued in a month and are not charged yet add
+// to the cost of each account that has a budget, after its contract. It must follow readAll.
+func (r *entryReader) accruedOfAccounts(ctx context.Context, month bill.Month, chargeables []chargeable) (accountSums, error) {
+	if !r.withAccounts || !slices.ContainsFunc(r.loader.Accounts(), func(a contract.Account) bool { return a.Budget != nil }) {
+		return accountSums{}, nil
+	}
+	accrued := accountSums{}
+	var fees []settlement.Line
+	for _, c := range chargeables {
+		e, err := c.Accrued(month)
+		if err != nil || e.Amount == 0 { // The forecast reports a fee that overflows.
+			continue
+		}
+		account, err := r.loader.Addressee(ctx, c.Version.UID, month, month)
+		if err != nil {
+			return nil, err
+		}
+		if account == nil || account.Budget == nil {
+			continue
+		}
+		if err := accrued.addTo(account.UID, e.Currency, e.Amount); err != nil {
+			return nil, err
+		}
+		fees = append(fees, settlement.Line{
+			Kind: bill.KindCharge, UID: c.Version.UID, Period: month, Meter: meter.Subscription, Currency: e.Currency, Amount: money.Micros(e.Amount),
+		})
+	}
+	change, err := r.estimate.ContractChange(month, fees)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range change {
+		if err := accrued.addTo(l.AccountUID, l.Currency, bill.Micros(l.Amount)); err != nil {
+			return nil, err
+		}
+	}
+	return accrued, nil
+}
+
+// budgetCost returns the cost that counts toward an account's budget.
+func budgetCost(billed, accrued bill.Sums) (cost bill.Sums, _ error) {
+	if err := cost.AddAll(billed); err != nil {
+		return nil, err
+	}
+	err := cost.AddAll(accrued)
+	return cost, err
 }

@@ -13,7 +13,7 @@ type Customer struct {
 	Account string `json:"account"`
 	Name    string `json:"name,omitempty"` // The company name in the account's billTo.
 
-	// Budget is set with a forecast. Like the account's status, it counts amounts as billed.
+	// Budget is set with a forecast. Like the account's status, it counts fees as they accrue.
 	Budget *bill.BudgetStatus `json:"budget,omitempty"`
 }
 
@@ -21,11 +21,15 @@ type Customer struct {
 type accountSums map[string]bill.Sums
 
 func (a accountSums) add(e bill.Entry) error {
-	sums := a[e.Version.AccountUID]
-	if err := sums.Add(e.Currency, e.Amount); err != nil {
+	return a.addTo(e.Version.AccountUID, e.Currency, e.Amount)
+}
+
+func (a accountSums) addTo(uid, currency string, amount bill.Micros) error {
+	sums := a[uid]
+	if err := sums.Add(currency, amount); err != nil {
 		return err
 	}
-	a[e.Version.AccountUID] = sums
+	a[uid] = sums
 	return nil
 }
 
@@ -49,6 +53,15 @@ func (r *entryReader) summarizeWithCustomers(ctx context.Context, add, addForeca
 	summary, chargeables, err := r.summarize(ctx, actual.before(add), expected.before(addForecast))
 	if err != nil {
 		return summary, nil, err
+	}
+	accrued, err := r.accruedOfAccounts(ctx, r.query.Period.Month(), chargeables)
+	if err != nil {
+		return summary, nil, err
+	}
+	for uid := range accrued {
+		if actual[uid], err = budgetCost(actual[uid], accrued[uid]); err != nil {
+			return summary, nil, err
+		}
 	}
 	summary.Customers, err = r.customers(actual, expected)
 	return summary, chargeables, err

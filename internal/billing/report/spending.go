@@ -40,6 +40,7 @@ func Spending(ctx context.Context, s *store.Snapshot, month bill.Month) (spendin
 	for _, a := range accounts {
 		account := spending.Account{Name: a.Account.Name, Cost: a.MonthToDate, Budget: a.Account.Budget}
 		if hasBudget(a) {
+			account.BudgetCost = a.BudgetCost
 			account.Forecast = a.Forecast
 		}
 		if hasBudget(a) || len(account.Cost) > 0 {

@@ -30,6 +30,18 @@ tests:
       - expr: count(count_over_time(ALERTS{alertstate="firing"}[8h]))
         eval_time: 4h
         exp_samples: []
+  - name: an accrued fee reaches a threshold before it is billed
+    interval: 1m
+    input_series:
+      - {series: 'finops_account_month_to_date_amount{account="acme", currency="EUR"}', values: 0x30}
+      - {series: 'finops_account_budget_cost_amount{account="acme", currency="EUR"}', values: 90x30}
+      - {series: 'finops_account_budget_threshold_amount{account="acme", currency="EUR", percent="80"}', values: 80x30}
+    alert_rule_test:
+      - alertname: "FinOpsBudgetThresholdReached"
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, account: acme, currency: EUR, percent: "80"}
+            exp_annotations: {summary: "Account acme has reached 80% of its monthly budget, with 90.00 EUR."}
   - name: budget alerts name the account once, survive a change of leader and end with the month
     interval: 1m
     input_series: # Pod a stops after 30 minutes, pod b starts 8 minutes later, and the month ends after 90.

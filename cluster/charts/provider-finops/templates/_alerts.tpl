@@ -124,7 +124,7 @@ Budget alerts look back 15 minutes, so that a restart does not resolve and repea
 {{- $subscription := "account, subscription_namespace, subscription, currency" }}
 - alert: FinOpsBudgetThresholdReached
   expr: >-
-    max_over_time((max by ({{ $account }}) (finops_account_month_to_date_amount)
+    max_over_time((max by ({{ $account }}) (finops_account_budget_cost_amount or finops_account_month_to_date_amount)
     >= on ({{ $account }}) group_right () max by ({{ $account }}, percent) (finops_account_budget_threshold_amount))[15m:1m])
   labels: {severity: warning}
   annotations:

@@ -143,11 +143,10 @@ func accountStatus(a *v1alpha1.BillingAccount, s *report.AccountSummary, month b
 	case known.Period == month.String():
 		status.BudgetAlerts = known.DeepCopy()
 	case known.Period == previous.String():
-		// The previous month's last hours and monthly fees are charged after it ends, and can
-		// reach a threshold.
+		// The previous month's last hours are charged after it ends, and can reach a threshold.
 		events = addAlerts(known.DeepCopy(), budget, s.LastMonth)
 	}
-	events = append(events, addAlerts(status.BudgetAlerts, budget, s.MonthToDate)...)
+	events = append(events, addAlerts(status.BudgetAlerts, budget, s.BudgetCost)...)
 
 	condition := accountBudget(budget, s, month)
 	condition.ObservedGeneration = a.Generation
@@ -191,7 +190,7 @@ func accountBudget(b *v1alpha1.AccountBudget, s *report.AccountSummary, month bi
 	reason := v1alpha1.ReasonWithinBudget
 	currency := string(b.Currency)
 	forecast := ""
-	if compareToBudget(s.MonthToDate, b, 100) > 0 {
+	if compareToBudget(s.BudgetCost, b, 100) > 0 {
 		reason = v1alpha1.ReasonActualExceeded
 	} else if compareToBudget(s.Forecast, b, 100) > 0 {
 		reason = v1alpha1.ReasonForecastExceeded
@@ -199,8 +198,8 @@ func accountBudget(b *v1alpha1.AccountBudget, s *report.AccountSummary, month bi
 	if s.Forecast != nil {
 		forecast = s.Forecast[currency].Decimal()
 	}
-	message := fmt.Sprintf("%s: cost %s, forecast %s and budget %s %s", month, s.MonthToDate[currency].Decimal(), cmp.Or(forecast, "unknown"), b.Amount, currency)
-	if others := slices.DeleteFunc(slices.Sorted(maps.Keys(s.MonthToDate)), func(c string) bool { return c == currency }); len(others) > 0 {
+	message := fmt.Sprintf("%s: cost %s, forecast %s and budget %s %s", month, s.BudgetCost[currency].Decimal(), cmp.Or(forecast, "unknown"), b.Amount, currency)
+	if others := slices.DeleteFunc(slices.Sorted(maps.Keys(s.BudgetCost)), func(c string) bool { return c == currency }); len(others) > 0 {
 		message += "; amounts in " + strings.Join(others, ", ") + " are not counted"
 	}
 	return v1alpha1.BudgetChecked(reason, message)

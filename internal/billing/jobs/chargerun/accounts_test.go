@@ -32,7 +32,7 @@ func TestAccountBudgetEvents(t *testing.T) {
 		}},
 	} {
 		now := time.Date(2027, step.month, 1+i, 0, 0, 0, 0, time.UTC)
-		summary := &report.AccountSummary{MonthToDate: bill.Sums{"EUR": step.cost}, Forecast: bill.Sums{"EUR": step.forecast}, LastMonth: bill.Sums{"EUR": step.last}}
+		summary := &report.AccountSummary{BudgetCost: bill.Sums{"EUR": step.cost}, Forecast: bill.Sums{"EUR": step.forecast}, LastMonth: bill.Sums{"EUR": step.last}}
 		status, events := accountStatus(a, summary, bill.MonthOf(now), now)
 		got := []string{status.Conditions[0].Reason}
 		for _, e := range events {

@@ -17,6 +17,9 @@ var (
 	accountBudget = prometheus.NewDesc("finops_account_budget_amount",
 		"Monthly budget of a BillingAccount.", []string{"account", "currency"}, nil)
 
+	accountBudgetCost = prometheus.NewDesc("finops_account_budget_cost_amount",
+		"Cost that counts toward a BillingAccount's budget, with accrued fees.", []string{"account", "currency"}, nil)
+
 	accountThreshold = prometheus.NewDesc("finops_account_budget_threshold_amount",
 		"Amount at which a BillingAccount reaches a threshold of its budget.", []string{"account", "currency", "percent"}, nil)
 
@@ -48,7 +51,7 @@ var stateLabels = map[spending.State]string{
 
 func describeSpending(out chan<- *prometheus.Desc) {
 	for _, desc := range []*prometheus.Desc{
-		accountCost, accountBudget, accountThreshold, accountForecast, subscriptionBudget, subscriptionCost, subscriptionForecast,
+		accountCost, accountBudget, accountBudgetCost, accountThreshold, accountForecast, subscriptionBudget, subscriptionCost, subscriptionForecast,
 		omittedCount, omittedCost, spendingAvailable,
 	} {
 		out <- desc
@@ -75,6 +78,7 @@ func (g *gaugeList) addAccount(a spending.Account) {
 		g.add(accountCost, new(big.Rat), a.Name, currency)
 	}
 	g.add(accountBudget, a.Budget.Amount.Rat(), a.Name, currency)
+	g.add(accountBudgetCost, spending.Units(a.BudgetCost[currency]), a.Name, currency)
 	for percent, amount := range spending.Thresholds(a.Budget) {
 		g.add(accountThreshold, amount, a.Name, currency, strconv.Itoa(percent))
 	}

@@ -98,6 +98,8 @@ func TestSpendingWatcher(t *testing.T) {
 	wantScrape(t, w, "Every account and budget has its series.", `
 account_budget_amount acme EUR 37.5
 account_budget_amount idle USD 5
+account_budget_cost_amount acme EUR 30
+account_budget_cost_amount idle USD 0
 account_budget_threshold_amount acme EUR 100 37.5
 account_budget_threshold_amount acme EUR 80 30
 account_budget_threshold_amount idle USD 100 5
@@ -132,6 +134,7 @@ subscription_month_to_date_amount namespace/acme EUR web acme 11.25`)
 	refresh()
 	wantScrape(t, w, "The limit keeps what is over a threshold, and a deleted account is gone.", `
 account_budget_amount acme EUR 37.5
+account_budget_cost_amount acme EUR 30
 account_budget_threshold_amount acme EUR 100 37.5
 account_budget_threshold_amount acme EUR 80 30
 account_forecast_amount acme EUR 30

@@ -35,10 +35,11 @@ type Month struct {
 
 // An Account is the addressee of a statement: a BillingAccount, or a namespace without one.
 type Account struct {
-	Name     string // For a namespace, the result of OfNamespace.
-	Cost     bill.Sums
-	Budget   *contract.Budget // Nil without one.
-	Forecast bill.Sums        // Nil without a budget, or if it cannot be computed.
+	Name       string // For a namespace, the result of OfNamespace.
+	Cost       bill.Sums
+	Budget     *contract.Budget // Nil without one.
+	BudgetCost bill.Sums        // Cost with the fees that have accrued. Nil without a budget.
+	Forecast   bill.Sums        // Nil without a budget, or if it cannot be computed.
 }
 
 // OfNamespace returns the account name of a namespace. No BillingAccount can have it.
@@ -71,7 +72,7 @@ func (a Account) state() State {
 	if a.Budget == nil {
 		return NoBudget
 	}
-	cost := Units(a.Cost[a.Budget.Currency])
+	cost := Units(a.BudgetCost[a.Budget.Currency])
 	for _, threshold := range Thresholds(a.Budget) {
 		if cost.Cmp(threshold) >= 0 {
 			return OverThreshold

@@ -23,10 +23,10 @@ func TestState(t *testing.T) {
 		account Account
 		want    State
 	}{
-		"AtThreshold":    {"Reaching a threshold counts, as for the event.", Account{Budget: budget(100, 80), Cost: eur(80e6)}, OverThreshold},
-		"BelowThreshold": {"One micro less does not.", Account{Budget: budget(100, 80), Cost: eur(80e6 - 1)}, WithinBudget},
-		"Default":        {"Without thresholds there is one at 100.", Account{Budget: budget(), Cost: eur(100e6)}, OverThreshold},
-		"OtherCurrency":  {"Only the budget's currency counts.", Account{Budget: budget(), Cost: bill.Sums{"USD": 500e6}}, WithinBudget},
+		"AtThreshold":    {"Reaching a threshold counts, as for the event.", Account{Budget: budget(100, 80), BudgetCost: eur(80e6)}, OverThreshold},
+		"BelowThreshold": {"One micro less does not.", Account{Budget: budget(100, 80), BudgetCost: eur(80e6 - 1)}, WithinBudget},
+		"Default":        {"Without thresholds there is one at 100.", Account{Budget: budget(), BudgetCost: eur(100e6)}, OverThreshold},
+		"OtherCurrency":  {"Only the budget's currency counts.", Account{Budget: budget(), BudgetCost: bill.Sums{"USD": 500e6}}, WithinBudget},
 		"Forecast":       {"A forecast must be above the budget.", Account{Budget: budget(), Forecast: eur(100e6 + 1)}, OverForecast},
 		"ForecastEqual":  {"An equal forecast is within it.", Account{Budget: budget(80), Forecast: eur(100e6)}, WithinBudget},
 		"NoBudget":       {"The cost alone is not urgent.", Account{Cost: eur(500e6)}, NoBudget},
@@ -40,7 +40,7 @@ func TestState(t *testing.T) {
 // The names are in the reverse order of urgency, and every limit is tried on shuffled input.
 func TestLimit(t *testing.T) {
 	accounts := []Account{
-		{Name: "z", Budget: budget(80), Cost: eur(90e6)},
+		{Name: "z", Budget: budget(80), Cost: eur(90e6), BudgetCost: eur(90e6)},
 		{Name: "namespace/y", Cost: eur(7e6)}, // Its Subscription is over budget.
 		{Name: "m", Budget: budget(), Cost: eur(1e6), Forecast: eur(200e6)},
 		{Name: "c", Budget: budget(), Cost: eur(2e6)},
