@@ -3,6 +3,8 @@ package store
 import (
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -11,10 +13,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
+const chargeTable = "subscription_charges"
+
 // RequireRetained returns a *bill.RefusalError if retention has dropped charges of
 // the period, which would otherwise read as zero.
 func (s *Snapshot) RequireRetained(ctx context.Context, p bill.Period) error {
-	return s.requirePartitions(ctx, p, "subscription_charges", "charges")
+	return s.requirePartitions(ctx, p, chargeTable, "charges")
 }
 
 // RequireBilled is RequireRetained for a month whose amounts are to be computed again. It
@@ -60,9 +64,43 @@ func (s *Snapshot) RequireSeries(ctx context.Context, p bill.Period, meters []me
 	return bill.Refuse(blockers...)
 }
 
-// Gaps returns the parts of p that retention has dropped from a table.
+// Gaps returns the parts of p that retention has dropped from a table. A month that is known to
+// have had no charges is no gap in them.
 func (s *Snapshot) Gaps(ctx context.Context, p bill.Period, table string) ([]bill.Period, error) {
-	return postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
+	gaps, err := postgres.All[bill.Period](ctx, s.Tx, s.Query("the partitions", sqlFile("dropped"), pgx.NamedArgs{"from": p.From, "to": p.To, "parent": table}))
+	if err != nil {
+		return nil, err
+	}
+	if table != chargeTable {
+		return gaps, nil
+	}
+	var lost []bill.Period
+	for _, gap := range gaps {
+		parts, err := s.withoutUncharged(ctx, gap)
+		if err != nil {
+			return nil, err
+		}
+		lost = append(lost, parts...)
+	}
+	return lost, nil
+}
+
+// withoutUncharged returns the parts of a dropped period that may have had charges.
+func (s *Snapshot) withoutUncharged(ctx context.Context, gap bill.Period) ([]bill.Period, error) {
+	var starts []time.Time
+	for month := gap.Month(); month <= gap.LastMonth(); month = month.Next() {
+		starts = append(starts, month.Start())
+	}
+	uncharged, err := postgres.All[bill.Month](ctx, s.Tx, s.Query("the months without charges", sqlFile("uncharged_months"), pgx.NamedArgs{"months": starts}))
+	if err != nil {
+		return nil, err
+	}
+	var parts []bill.Period
+	for _, month := range uncharged {
+		parts = append(parts, bill.Period{From: gap.From, To: month.Start()})
+		gap.From = month.End()
+	}
+	return slices.DeleteFunc(append(parts, gap), func(p bill.Period) bool { return !p.From.Before(p.To) }), nil
 }
 
 func (s *Snapshot) requirePartitions(ctx context.Context, p bill.Period, table, content string) error {
