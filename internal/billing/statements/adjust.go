@@ -121,7 +121,14 @@ func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]sta
 		blockers = append(blockers, d)
 	}
 	a := statement.Adjustment{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month, Currency: currency, Amount: q.Amount}
-	return []statement.Adjustment{a}, bill.Refuse(blockers...)
+	if err := bill.Refuse(blockers...); err != nil {
+		return nil, err
+	}
+	rows := []statement.Adjustment{a}
+	if q.Kind == bill.KindCredit {
+		return rows, q.warnOfPrepaid(ctx, snap, a)
+	}
+	return rows, q.warnOfDroppedContracts(ctx, snap, rows)
 }
 
 // currency returns the currency to book in, which the Subscription must have been billed in.

@@ -7,7 +7,7 @@ SELECT coalesce(c.currency, book ->> 'currency', 'XXX')::text
 SELECT s.currency
   FROM statements AS s
   JOIN statement_lines AS l USING (cluster_id, serial)
- WHERE s.cluster_id = @cluster_id AND s.namespace = @namespace AND l.subscription_uid = @uid
+ WHERE s.cluster_id = @cluster_id AND (s.namespace = @namespace OR s.account_uid IS NOT NULL) AND l.subscription_uid = @uid
  UNION
 SELECT currency
   FROM adjustments

@@ -9,6 +9,6 @@ SELECT coalesce(max(amount), 0)::bigint
         SELECT sum(l.exact_micros)
           FROM statements AS s
           JOIN statement_lines AS l USING (cluster_id, serial)
-         WHERE s.cluster_id = @cluster_id AND s.namespace = @namespace AND s.currency = @currency
+         WHERE s.cluster_id = @cluster_id AND (s.namespace = @namespace OR s.account_uid IS NOT NULL) AND s.currency = @currency
            AND l.subscription_uid = @uid AND l.kind IN ('charge', 'idle')
          GROUP BY l.period) AS months
