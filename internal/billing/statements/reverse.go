@@ -64,10 +64,8 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 	}
 	// Prepaid credit is not reversed, because it may have been spent since.
 	isPrepaid := func(a statement.Adjustment) bool { return a.Kind == bill.KindPrepaid }
-	if slices.ContainsFunc(rows, isPrepaid) {
-		rows = slices.DeleteFunc(rows, isPrepaid)
-		q.warn("the next close settles the prepaid credits of the month again")
-	}
+	hadPrepaid := slices.ContainsFunc(rows, isPrepaid)
+	rows = slices.DeleteFunc(rows, isPrepaid)
 	if month, isIdle := idle.MonthOf(q.Reverses); isIdle {
 		if rows, err = q.waiveIdle(ctx, snap, month); err != nil {
 			return nil, err
@@ -77,6 +75,9 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 		return nil, fmt.Errorf("adjustment %q %w", q.Reverses, store.ErrNotFound)
 	}
 	if err := q.requireLatestQuantities(ctx, snap, rows[0].Period); err != nil {
+		return nil, err
+	}
+	if err := q.warnOfSettlement(ctx, snap.Cluster(), rows, hadPrepaid); err != nil {
 		return nil, err
 	}
 	// A price correction (re-rating) stores only the difference from earlier ones, so
@@ -90,6 +91,50 @@ func (q ReverseRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]st
 			"re-rating %s was computed on top of %s, so the total will match neither; reverse it too, or run rerate with the intended prices", id, q.Reverses))
 	}
 	return rows, nil
+}
+
+// warnOfSettlement says what the next close does about the reversal's month, or cannot do because
+// retention has dropped its charges.
+func (q ReverseRequest) warnOfSettlement(ctx context.Context, snap *store.Snapshot, rows []statement.Adjustment, hadPrepaid bool) error {
+	dropped, err := isDropped(ctx, snap, rows[0].Period)
+	if err != nil {
+		return err
+	}
+	if !dropped {
+		if hadPrepaid {
+			q.warn("the next close settles the prepaid credits of the month again")
+		}
+		return nil
+	}
+	if err := q.warnOfDroppedContracts(ctx, snap, rows); err != nil {
+		return err
+	}
+	return q.warnOfWaivedIdle(ctx, snap, rows)
+}
+
+// warnOfWaivedIdle warns if rows change idle shares that were waived. The waiver has already
+// negated what they reverse, and without the month's charges no close takes them back.
+func (q ReverseRequest) warnOfWaivedIdle(ctx context.Context, snap *store.Snapshot, rows []statement.Adjustment) error {
+	reversals, err := snap.Reversals(ctx)
+	if err != nil {
+		return err
+	}
+	month := rows[0].Period
+	if !reversals.Voids(idle.ID(month)) {
+		return nil
+	}
+	for id := idle.ID(month); id != ""; id = reversals[id] {
+		if id == q.Reverses { // The waiver itself is being undone.
+			return nil
+		}
+	}
+	for i := range rows {
+		if a := &rows[i]; a.Kind == bill.KindIdle {
+			q.warn(fmt.Sprintf("the idle shares of %s were waived, but this books %s %s of them for %s/%s, which no close takes back "+
+				"because retention has dropped the month; offset it with adjust", month, a.Amount.Decimal(), a.Currency, a.Namespace, a.Name))
+		}
+	}
+	return nil
 }
 
 // requireLatestQuantities refuses to reverse a re-rating whose changed quantities a later one
