@@ -101,6 +101,9 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 	if err := d.warnOfUnappliedContracts(ctx, snap, settled.DroppedContracts); err != nil {
 		return err
 	}
+	if err := d.warnOfLongFees(ctx, snap, settled.Lines); err != nil {
+		return err
+	}
 	d.noteIdle(settled.Result)
 	d.noteContracts(settled.Result)
 	entries, err := d.entries(ctx, settled.Lines, d.Month)
