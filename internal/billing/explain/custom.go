@@ -2,7 +2,6 @@ package explain
 
 import (
 	"math/big"
-	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -19,7 +18,7 @@ const declaredWorkload = "spec.quantities"
 // customUsageOf lists each series or declaration as an allocation.
 func customUsageOf(steps *audit.CustomSteps, scope store.Scope) *Usage {
 	c := &Custom{Type: steps.Definition.Kind, Unit: steps.Definition.Unit, MonthHours: steps.MonthHours, Exact: units(steps.Exact)}
-	u := &Usage{Basis: pricing.BasisUsage.String(), Custom: c, AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
+	u := &Usage{Basis: pricing.BasisUsage.String(), Custom: c, AllocationCount: steps.Count, Allocations: make([]Allocation, 0, len(steps.Lines))}
 	if c.Type != meter.Declared {
 		c.ActiveMinutes = new(steps.EndMinute - steps.FirstMinute)
 	}
@@ -33,7 +32,11 @@ func customUsageOf(steps *audit.CustomSteps, scope store.Scope) *Usage {
 			c.Rate = steps.Rate.Price.String()
 		}
 	}
-	for i, l := range steps.Lines {
+	for _, l := range steps.Lines {
+		if l.Value.Sign() == 0 && mayBeOfEarlierOwner(scope, l.Namespace) {
+			u.AllocationCount--
+			continue
+		}
 		amount, _ := money.Floor(new(big.Rat).Mul(l.Quantity, steps.Price)) // It fits, because the sum of all lines does.
 		a := Allocation{
 			From: l.Start, To: l.End, BillableSeconds: l.End.Unix() - l.Start.Unix(),
@@ -42,14 +45,13 @@ func customUsageOf(steps *audit.CustomSteps, scope store.Scope) *Usage {
 		switch {
 		case c.Type == meter.Declared:
 			a.Workload = new(declaredWorkload)
-		// A series without an active value may be that of an earlier namespace of this name.
-		case scope.All() || slices.Contains(scope.Namespaces, l.Namespace) && (l.Value.Sign() > 0 || scope.NamespaceUIDs == nil):
+		case scope.Contains(l.Namespace):
 			a.Workload = &l.Name
 		}
 		if steps.Rate != nil {
 			a.Currency = &steps.Currency
 		}
-		u.Allocations[i] = a
+		u.Allocations = append(u.Allocations, a)
 	}
 	return u
 }

@@ -211,18 +211,21 @@ func marginOf(m money.Margin) *Margin {
 }
 
 func usageOf(steps *audit.UsageSteps, scope store.Scope) *Usage {
-	u := &Usage{Basis: steps.Meter.Basis.String(), AllocationCount: steps.Count, Allocations: make([]Allocation, len(steps.Lines))}
+	u := &Usage{Basis: steps.Meter.Basis.String(), AllocationCount: steps.Count, Allocations: make([]Allocation, 0, len(steps.Lines))}
 	if scope.All() {
 		u.Margin = marginOf(steps.Meter.Margin)
 		if c := steps.Cluster; c != nil {
 			u.Cluster = &ClusterUsage{Measured: charge.FormatQuantity(c.Measured), Unclaimed: charge.FormatQuantity(c.Unclaimed), Unrated: charge.FormatQuantity(c.Unrated)}
 		}
 	}
-	for i, l := range steps.Lines {
+	for _, l := range steps.Lines {
+		if l.SpanSeconds == 0 && mayBeOfEarlierOwner(scope, l.Namespace) {
+			u.AllocationCount--
+			continue
+		}
 		amount, _ := money.Floor(l.Amount) // It fits, because the sum of all lines does.
 		a := Allocation{From: l.Start, To: l.End, BillableSeconds: l.SpanSeconds, Quantity: charge.FormatQuantity(l.Quantity), Amount: bill.Micros(amount)}
-		// A workload outside the active period may be that of an earlier namespace of this name.
-		if scope.All() || slices.Contains(scope.Namespaces, l.Namespace) && (l.SpanSeconds > 0 || scope.NamespaceUIDs == nil) {
+		if scope.Contains(l.Namespace) {
 			a.Workload = &l.Name
 		}
 		if steps.Meter.Basis != pricing.BasisUsage {
@@ -238,7 +241,13 @@ func usageOf(steps *audit.UsageSteps, scope store.Scope) *Usage {
 				a.Rate = new(bill.Micros(l.Rate))
 			}
 		}
-		u.Allocations[i] = a
+		u.Allocations = append(u.Allocations, a)
 	}
 	return u
+}
+
+// mayBeOfEarlierOwner reports whether usage in a namespace of the scope, from outside the active
+// period, may be that of an earlier namespace of this name. It is not charged, so it is left out.
+func mayBeOfEarlierOwner(scope store.Scope, namespace string) bool {
+	return scope.NamespaceUIDs != nil && slices.Contains(scope.Namespaces, namespace)
 }
