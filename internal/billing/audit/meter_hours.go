@@ -28,10 +28,15 @@ func (c *completeness) checkMeters(ctx context.Context, db postgres.DB) error {
 	if err != nil {
 		return err
 	}
+	hadSources, err := c.formerSources(ctx, db)
+	if err != nil {
+		return err
+	}
 	for _, name := range slices.Sorted(maps.Keys(payers)) {
 		var paid []postgres.Hours
 		for _, s := range payers[name] {
-			if catalog.Known(name) && s.calculator.Uses(charge.MeterProgress{Declared: catalog[name].Kind == meter.Declared}) {
+			uses := hadSources[s.UID] || s.calculator.Uses(charge.MeterProgress{Declared: catalog[name].Kind == meter.Declared})
+			if catalog.Known(name) && uses {
 				paid = append(paid, s.activeHours()...)
 			}
 		}
@@ -42,6 +47,27 @@ func (c *completeness) checkMeters(ctx context.Context, db postgres.DB) error {
 		c.checkMeter(catalog[name], entries, union(paid), lifetimes[name].First)
 	}
 	return nil
+}
+
+// formerSources returns the uids of the Subscriptions to custom meters that have usage sources only
+// in an earlier version. They were charged while they had some, so the close checks their hours too.
+func (c *completeness) formerSources(ctx context.Context, db postgres.DB) (map[string]bool, error) {
+	var without []string
+	for i := range c.subscriptions {
+		if s := &c.subscriptions[i]; c.selects(s.UID) && len(s.calculator.Custom()) > 0 && !s.calculator.Uses(charge.MeterProgress{}) {
+			without = append(without, s.UID)
+		}
+	}
+	had := map[string]bool{}
+	if len(without) == 0 {
+		return had, nil
+	}
+	const sql = "SELECT DISTINCT uid::text FROM subscriptions WHERE cluster_id = $1 AND uid = ANY ($2::text[]::uuid[]) AND spec @? '$.usageSources[*]'"
+	err := postgres.Each(ctx, db, postgres.NewQuery("read the earlier usage sources", sql, c.ClusterID, without), func(uid *string) error {
+		had[*uid] = true
+		return nil
+	})
+	return had, err
 }
 
 // meterPayers returns, for each custom meter, the selected Subscriptions whose Offering lists it.
@@ -74,7 +100,7 @@ func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, 
 	lastError := map[int64]string{} // By the Unix time at which the hour ends.
 	for i, e := range entries {
 		known[i] = postgres.Hours{First: e.Hour, End: e.Hour.Add(hour.Length)}
-		facts := collection.HourFacts{CustomMeter: true, State: e.State, Doubt: e.Doubt}
+		facts := collection.HourFacts{CustomMeter: true, State: e.State, Doubt: e.Doubt, NotExpected: e.Hour.Before(created)}
 		if kind := meterKind(facts.Verdict(), e.Hour.Before(due)); kind != "" {
 			byKind[kind] = append(byKind[kind], known[i])
 			lastError[known[i].End.Unix()] = e.LastError

@@ -1,9 +1,11 @@
 package statements_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -58,6 +60,13 @@ func TestCustomMeterBlockers(t *testing.T) {
 				f.want([]string{strings.Join(reasons(blockers), ", ")}, tc.want)
 				if len(blockers) > 0 && !strings.Contains(blockers[0].Message, tc.message) {
 					t.Errorf("want %q in %q", tc.message, blockers[0].Message)
+				}
+				findings, err := audit.Completeness(t.Context(), snap.Tx, audit.CompletenessQuery{
+					ClusterID: snap.ClusterID, Aggregation: snap.Aggregation, Request: audit.Request{From: at("2027-01"), To: at("2027-02")}, Now: at("2027-02-02"),
+				})
+				f.must(err)
+				if reported := slices.ContainsFunc(findings, func(f audit.Finding) bool { return f.Meter != "" }); reported != (tc.want != "") {
+					t.Errorf("verify must report a meter exactly if it blocks the close, but finds %v", findings)
 				}
 				blockers, err = statements.Blockers(t.Context(), snap, closeRequest("2027-01", statements.ReasonHoursMissing))
 				f.must(err)
