@@ -94,7 +94,11 @@ func ChangePlan(ctx context.Context, from client.Reader, q PlanRequest) (_ PlanC
 	if err := bill.Refuse(p.blockers...); err != nil {
 		return PlanChange{}, err
 	}
-	change := PlanChange{Manifests: p.manifests(), Warnings: slices.Concat(p.warnings, p.feeWarnings())}
+	allowances, err := p.allowanceWarnings()
+	if err != nil {
+		return PlanChange{}, err
+	}
+	change := PlanChange{Manifests: p.manifests(), Warnings: slices.Concat(p.warnings, p.feeWarnings(), allowances)}
 	change.Fees, err = p.feeChanges(after, outcomes)
 	return change, err
 }

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -177,6 +178,45 @@ func TestChangePlanRefusesAndSkips(t *testing.T) {
 			}
 			if !strings.HasPrefix(got, tc.want) {
 				t.Errorf("got %q, want the prefix %q", got, tc.want)
+			}
+		})
+	}
+}
+
+// The add-ons keep their Offerings, which have an allowance too.
+func TestChangePlanWarnsOfASecondAllowance(t *testing.T) {
+	const (
+		ten    = `{"included": "10"}`
+		tiers  = `{"tiers": {"mode": "Graduated", "steps": [{"upTo": "5", "factorMilli": 0}, {"factorMilli": 1000}]}}`
+		prefix = "ns/plan: 2027-02 gets the monthly terms of cpuHour twice, each in full: "
+		fix    = " from ns/new; to avoid that, use --at 2027-03-01"
+	)
+	for name, tc := range map[string]struct {
+		old, next string
+		day       int
+		want      []string
+	}{
+		"Included":     {ten, `{"included": "20"}`, 15, []string{prefix + "10 included from ns/old, and 20 included" + fix}},
+		"Tiers":        {ten, tiers, 15, []string{prefix + "10 included from ns/old, and tiers that count from zero" + fix}},
+		"OnlyOne":      {ten, `{"roundUpTo": "1"}`, 15, nil},
+		"StartOfMonth": {ten, ten, 1, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newListed()
+			for i := range l.offerings.Items {
+				o := &l.offerings.Items[i]
+				monthly := map[string]string{"old": tc.old, "new": tc.next, "db1": ten, "db2": ten, "app": ten}[o.Name]
+				if err := json.Unmarshal([]byte(`[{"name": "cpuHour", "monthly": `+monthly+`}]`), &o.Spec.Pricing.ResourcePricing); err != nil {
+					t.Fatal(err)
+				}
+			}
+			q := PlanRequest{From: []string{"old"}, To: []string{"new"}, At: month(time.February).AddDate(0, 0, tc.day-1), Now: month(time.January)}
+			change, err := ChangePlan(t.Context(), l, q)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(tc.want, change.Warnings); diff != "" {
+				t.Errorf("-want +got:\n%s", diff)
 			}
 		})
 	}
