@@ -388,7 +388,7 @@ spec:
                 x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: 'must not be empty: select by label, such as matchLabels:
-                    {stakater.com/tenant: acme}'
+                    {finops.stakater.com/account: acme}'
                   rule: has(self.matchLabels) && size(self.matchLabels) > 0 || has(self.matchExpressions)
                     && size(self.matchExpressions) > 0
             required:
@@ -482,7 +482,8 @@ spec:
                 - message: must be of times from 1970 on
                   rule: self.all(c, c.lastTransitionTime >= timestamp('1970-01-01T00:00:00Z'))
               credits:
-                description: Credits lists the balance of each credit.
+                description: Credits lists the balance of each credit, including a
+                  drawn one that is no longer in the spec.
                 items:
                   description: A CreditBalance is the state of a prepaid credit, in
                     decimal amounts.

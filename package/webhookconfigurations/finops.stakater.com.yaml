@@ -70,7 +70,9 @@ webhooks:
       - name: pricebook-or-spec-edit
         expression: >-
           request.resource.resource == 'pricebooks' ||
-          (request.operation == 'UPDATE' ? object.spec != oldObject.spec : request.resource.resource != 'subscriptions')
+          (request.operation == 'UPDATE' ? object.spec != oldObject.spec : request.resource.resource != 'subscriptions') ||
+          (request.operation == 'UPDATE' && request.resource.resource == 'billingaccounts' &&
+          object.metadata.?annotations[?'finops.stakater.com/applies-from'] != oldObject.metadata.?annotations[?'finops.stakater.com/applies-from'])
   - name: vcustommeter-v1alpha1.kb.io
     admissionReviewVersions: [v1]
     clientConfig:

@@ -40,7 +40,7 @@ func TestAccountAndSetRules(t *testing.T) {
 		want     rejection
 	}{
 		"Account":        {manifest: billingAccount},
-		"EmptySelector":  {billingAccount, []change{{"spec.namespaceSelector", map[string]any{}}}, rejection{"spec.namespaceSelector", "{stakater.com/tenant: acme}"}},
+		"EmptySelector":  {billingAccount, []change{{"spec.namespaceSelector", map[string]any{}}}, rejection{"spec.namespaceSelector", "{finops.stakater.com/account: acme}"}},
 		"AmountTooLarge": {billingAccount, []change{{"spec.minimum.amount", "1000000000000"}}, rejection{"spec.minimum.amount", `such as "800.00"`}},
 		"ZeroBudget":     {billingAccount, []change{{"spec.budget.amount", "0.00"}}, rejection{"spec.budget.amount", `such as "5000.00"`}},
 		"MonthsReversed": {billingAccount, []change{{"spec.minimum.until", "2026-12"}}, rejection{"spec.minimum", "until: 2027-12"}},

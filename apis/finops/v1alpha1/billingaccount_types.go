@@ -11,6 +11,11 @@ const BillingAccountFinalizer = "billingaccounts.finops.stakater.com/finalizer"
 // It confirms that this one is a new account, whose credits start unused.
 const AnnotationNotRestoredFrom = "finops.stakater.com/not-restored-from"
 
+// AnnotationAppliesFrom on a BillingAccount is a month, such as 2027-01. The edit that sets or changes
+// it applies from that month on, even to months that have ended but are not closed. Without another
+// change in that edit, the whole spec does. A suffix, as in 2027-01/2, changes it without changing the month.
+const AnnotationAppliesFrom = "finops.stakater.com/applies-from"
+
 // TypeNamespaceConflict is True while another BillingAccount selects one of an account's
 // namespaces, and absent otherwise.
 const TypeNamespaceConflict = "NamespaceConflict"
@@ -22,7 +27,8 @@ const (
 	ReasonInvalidSpec = "InvalidSpec"
 
 	// ReasonCreditBelowDrawn on Ready means that a credit that was drawn on has been
-	// lowered too far, removed or given another currency. The spec is not applied.
+	// lowered too far, removed or given another currency, or that one was renamed while a month
+	// that has ended can still draw on it. The spec is not applied.
 	ReasonCreditBelowDrawn = "CreditBelowDrawn"
 
 	// ReasonRestoreUnconfirmed on Ready means that an earlier account of this name was never
@@ -62,7 +68,7 @@ type AnyMeterName string
 type BillingAccountSpec struct {
 	// NamespaceSelector selects the namespaces whose Subscriptions are billed to the
 	// account. It must not be empty.
-	// +kubebuilder:validation:XValidation:rule="has(self.matchLabels) && size(self.matchLabels) > 0 || has(self.matchExpressions) && size(self.matchExpressions) > 0",message="must not be empty: select by label, such as matchLabels: {stakater.com/tenant: acme}"
+	// +kubebuilder:validation:XValidation:rule="has(self.matchLabels) && size(self.matchLabels) > 0 || has(self.matchExpressions) && size(self.matchExpressions) > 0",message="must not be empty: select by label, such as matchLabels: {finops.stakater.com/account: acme}"
 	NamespaceSelector metav1.LabelSelector `json:"namespaceSelector"`
 
 	// BillTo is the addressee of the statements.
@@ -230,7 +236,7 @@ type BillingAccountStatus struct {
 	// +optional
 	LastMonth *AccountTotal `json:"lastMonth,omitempty"`
 
-	// Credits lists the balance of each credit.
+	// Credits lists the balance of each credit, including a drawn one that is no longer in the spec.
 	// +optional
 	// +listType=map
 	// +listMapKey=id

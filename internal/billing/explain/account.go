@@ -141,7 +141,7 @@ func (all steps) addLines(settled month.Breakdown) error {
 func (all steps) addTerms(account *contract.Account, month bill.Month) error {
 	for _, c := range account.Credits {
 		step := all.get(stepKey{kind: bill.KindPrepaid, termID: c.ID, currency: c.Currency})
-		available := bill.Micros(*cmp.Or(c.Limit, &c.Available)) // Later months do not lower the limit.
+		available := bill.Micros(c.Available)
 		step.Available = &available
 		step.Left = new(available + step.Amount)
 		step.Expires = *step.Left > 0 && c.Until == month

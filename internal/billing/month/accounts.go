@@ -14,15 +14,37 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 )
 
-// Accounts returns the newest version of each BillingAccount, including deleted ones. The caller
-// must not change them.
-func (l *Loader) Accounts() []contract.Account { return l.accounts }
+// Accounts returns the newest version of each BillingAccount, including deleted ones.
+func (l *Loader) Accounts() []contract.Account {
+	accounts := make([]contract.Account, len(l.histories))
+	for i, h := range l.histories {
+		accounts[i] = *h.Newest()
+	}
+	return accounts
+}
 
-// Account returns the newest version of the account with a uid, or nil.
-func (l *Loader) Account(uid string) *contract.Account { return l.byUID[uid] }
+// HasAccounts reports whether [Loader.Accounts] has any.
+func (l *Loader) HasAccounts() bool { return len(l.histories) > 0 }
 
-// Membership returns the recorded accounts of a closed month, or the current ones. It can run
-// queries, but the result runs none.
+// Account returns the newest version of the account with a uid, or nil. The caller must not
+// change it.
+func (l *Loader) Account(uid string) *contract.Account {
+	if h := l.byUID[uid]; h != nil {
+		return h.Newest()
+	}
+	return nil
+}
+
+// AccountIn returns the account with a uid as an open month has it, or nil.
+func (l *Loader) AccountIn(uid string, month bill.Month) *contract.Account {
+	if h := l.byUID[uid]; h != nil {
+		return new(h.In(month))
+	}
+	return nil
+}
+
+// Membership returns the recorded accounts of a closed month, or those that an open one has. It
+// can run queries, but the result runs none.
 func (l *Loader) Membership(ctx context.Context, month bill.Month) (*contract.Membership, error) {
 	if m := l.memberships[month]; m != nil {
 		return m, nil
@@ -38,11 +60,11 @@ func (l *Loader) Membership(ctx context.Context, month bill.Month) (*contract.Me
 	var m *contract.Membership
 	switch {
 	case !l.closes.Closed(month):
-		m = contract.OpenMembership(month, l.accounts, parties)
+		m = contract.OpenMembership(month, l.histories, parties)
 	case recorded || l.closes.Covering(month).Period == month: // A close without contracts stores no record.
 		m = contract.RecordedMembership(month, record, parties)
 	default:
-		m = contract.SkippedMembership(month, l.accounts, parties)
+		m = contract.SkippedMembership(month, l.histories, parties)
 	}
 	l.memberships[month] = m
 	return m, nil
@@ -51,7 +73,7 @@ func (l *Loader) Membership(ctx context.Context, month bill.Month) (*contract.Me
 // Addressee returns the account whose statement for the month billed carries a Subscription's
 // amounts of the month concerned, or nil.
 func (l *Loader) Addressee(ctx context.Context, uid string, concerned, billed bill.Month) (*contract.Account, error) {
-	if len(l.accounts) == 0 {
+	if len(l.histories) == 0 {
 		return nil, nil //nolint:nilnil // Having no account is not an error.
 	}
 	ofConcerned, err := l.Membership(ctx, concerned)
@@ -62,7 +84,7 @@ func (l *Loader) Addressee(ctx context.Context, uid string, concerned, billed bi
 	if err != nil {
 		return nil, err
 	}
-	return l.byUID[ofBilled.Addressee(uid, ofConcerned)], nil
+	return l.Account(ofBilled.Addressee(uid, ofConcerned)), nil
 }
 
 // Record returns the accounts and members that a month was closed with. It is empty for an open
@@ -111,7 +133,7 @@ func (l *Loader) readParties(ctx context.Context) (*contract.Parties, error) {
 	}
 	parties := &contract.Parties{}
 	parsed := map[string]map[string]string{} // Most versions repeat the labels of another.
-	q := l.snapshot.Query("the Subscriptions", sqlFile("contract_subscriptions"), pgx.NamedArgs{"with_labels": len(l.accounts) > 0})
+	q := l.snapshot.Query("the Subscriptions", sqlFile("contract_subscriptions"), pgx.NamedArgs{"with_labels": len(l.histories) > 0})
 	err := postgres.Each(ctx, l.snapshot.Tx, q, func(r *row) error {
 		labels, known := parsed[r.LabelsJSON]
 		if !known {

@@ -148,6 +148,6 @@ func (l *Loader) loadThrough(ctx context.Context, subs Subscriptions, span Span)
 		return nil, err
 	}
 	// Unless its idle shares can have changed, the booked ones are all that is due.
-	divide := slices.Contains(changed.retained, ChangedMonth{Month: month, Idle: true})
+	divide := slices.ContainsFunc(changed.retained, func(c changedMonth) bool { return c.month == month && c.idle })
 	return l.loadWithChanged(ctx, request{month: month, idle: divide, contract: true}, view{Subscriptions: subs})
 }

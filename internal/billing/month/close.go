@@ -39,23 +39,40 @@ type Closed struct {
 	// These closed months have changed, but their idle shares or contracts could not be settled
 	// again, because retention has dropped their charges.
 	DroppedIdle, DroppedContracts []bill.Month
+
+	// Moves are the changes of a namespace's account that change what the month costs.
+	Moves []settlement.CostlyMove
+
+	// Outdated are the names of the accounts that have other terms for the month now.
+	Outdated []string
 }
 
 // Close settles the closed months that have changed and then the open one, each through the
 // last hour that this close or an earlier one bills.
 func (l *Loader) Close(ctx context.Context, c Closing) (Closed, error) {
-	months, closed, err := l.loadClosing(ctx, c)
+	v := view{Subscriptions: Subscriptions{Versions: c.Versions}, assumedCurrency: c.AssumedCurrency}
+	months, closed, err := l.loadClosing(ctx, c, v)
 	if err != nil {
 		return Closed{}, err
 	}
 	recorded := append(store.Lines(c.Charges, c.AssumedCurrency), c.Adjustments...)
-	closed.Result, err = settlement.Settle(recorded, months...)
+	if closed.Result, err = settlement.Settle(recorded, months...); err != nil {
+		return Closed{}, err
+	}
+	if closed.Lines, err = l.markLate(ctx, closed.Lines, c.Month, v); err != nil {
+		return Closed{}, err
+	}
+	if len(l.histories) == 0 {
+		return closed, nil
+	}
+	membership := l.memberships[c.Month]
+	closed.Outdated = membership.Outdated(l.histories)
+	closed.Moves, err = settlement.CostlyMoves(months[len(months)-1], closed.Result, membership.Moves(l.histories))
 	return closed, err
 }
 
 // loadClosing returns the months to settle, and a Closed that has only the dropped ones.
-func (l *Loader) loadClosing(ctx context.Context, c Closing) (months []settlement.Month, closed Closed, err error) {
-	v := view{Subscriptions: Subscriptions{Versions: c.Versions}, assumedCurrency: c.AssumedCurrency}
+func (l *Loader) loadClosing(ctx context.Context, c Closing, v view) (months []settlement.Month, closed Closed, err error) {
 	sharesIdle, err := l.SharesIdle(ctx, v.Subscriptions)
 	if err != nil {
 		return nil, closed, err
@@ -78,11 +95,11 @@ func (l *Loader) loadClosing(ctx context.Context, c Closing) (months []settlemen
 		return nil, closed, err
 	}
 	for _, dropped := range l.changed.dropped {
-		if sharesIdle && dropped.Idle {
-			closed.DroppedIdle = append(closed.DroppedIdle, dropped.Month)
+		if sharesIdle && dropped.idle {
+			closed.DroppedIdle = append(closed.DroppedIdle, dropped.month)
 		}
 		if l.hasContracts {
-			closed.DroppedContracts = append(closed.DroppedContracts, dropped.Month)
+			closed.DroppedContracts = append(closed.DroppedContracts, dropped.month)
 		}
 	}
 	return months, closed, nil

@@ -33,10 +33,7 @@ func (l *Loader) monthsToEstimate(ctx context.Context, span Span) ([]bill.Month,
 	if span.Last < first {
 		return nil, nil
 	}
-	hasCredits := func(a contract.Account) bool {
-		return len(a.Credits) > 0 && (a.DeletedAt.IsZero() || a.DeletedAt.After(firstOpen.Start()))
-	}
-	if span.WithAccounts && slices.ContainsFunc(l.accounts, hasCredits) {
+	if span.WithAccounts && l.hasCredits(firstOpen) {
 		first = firstOpen
 	}
 	if first == span.Last && span.First == span.Last {
@@ -71,20 +68,25 @@ func (l *Loader) MembersFor(ctx context.Context, accountUID string, span Span, m
 		return nil, err
 	}
 	for _, c := range changed.retained {
-		months = append(months, c.Month)
+		months = append(months, c.month)
 	}
 	return l.Members(ctx, accountUID, slices.Concat(months, more)...)
 }
 
 // An Estimate holds the open months up to the end of a bill, and the closed months that the
-// next close settles again. The zero value has none.
+// next close settles again, as far as the bill depends on them. The zero value has none.
 type Estimate struct {
 	Open []bill.Month // Oldest first.
 
 	loader *Loader
 	subs   Subscriptions
 	months []settlement.Month
-	shares []settlement.Line // The idle shares that Settle found.
+
+	// changedEnd is the month before which months has the changed ones. It is zero if it has none.
+	changedEnd bill.Month
+
+	// Settle sets these: the idle shares, and the contract lines of the closed months.
+	shares, resettled []settlement.Line
 
 	// These are of the last month: the Subscriptions whose charges were read, those charges, and
 	// what a forecast expects beyond the final ones.
@@ -137,7 +139,29 @@ func (l *Loader) estimate(ctx context.Context, subs Subscriptions, span Span, fi
 			return Estimate{}, err
 		}
 	}
+	if l.closes.Closed(span.Last) {
+		return e, e.addLate(ctx, span.Last.Next())
+	}
 	return e, nil
+}
+
+// addLate loads the changed months before end, if one of them has late charges.
+func (e *Estimate) addLate(ctx context.Context, end bill.Month) error {
+	l := e.loader
+	changed, err := l.changedMonths(ctx)
+	if err != nil {
+		return err
+	}
+	if !changed.anyBefore(end, isLate) {
+		return nil
+	}
+	requests, err := l.changedBefore(ctx, end)
+	if err != nil {
+		return err
+	}
+	e.changedEnd = end
+	e.months, err = l.loadAll(ctx, requests, view{Subscriptions: e.subs})
+	return err
 }
 
 // add loads an open month.
@@ -161,6 +185,7 @@ func (e *Estimate) add(ctx context.Context, month bill.Month, now time.Time, fil
 		err    error
 	)
 	if month == l.closes.FirstOpen() {
+		e.changedEnd = month
 		months, err = l.loadWithChanged(ctx, r, v)
 	} else {
 		months, err = l.loadAll(ctx, []request{r}, v)
@@ -191,15 +216,29 @@ func (e *Estimate) Accrue(view accrual.View, month bill.Month, fees []settlement
 	return nil
 }
 
-// Settle returns the lines that closing the months would book.
-func (e *Estimate) Settle() ([]settlement.Line, error) {
+// Settle returns the lines that closing the months would book, with their Late parts.
+func (e *Estimate) Settle(ctx context.Context) ([]settlement.Line, error) {
+	if len(e.months) == 0 {
+		return nil, nil
+	}
 	result, err := settlement.Settle(nil, e.months...)
 	if err != nil {
 		return nil, err
 	}
 	e.shares = ofKind(result.Lines, bill.KindIdle)
-	return result.Lines, nil
+	lines, err := e.loader.markLate(ctx, result.Lines, e.changedEnd, view{Subscriptions: e.subs})
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range lines {
+		if l.Kind.Contractual() && e.isClosed(l) {
+			e.resettled = append(e.resettled, l)
+		}
+	}
+	return lines, nil
 }
+
+func (e *Estimate) isClosed(l settlement.Line) bool { return e.loader.closes.Closed(l.Period) }
 
 func ofKind(lines []settlement.Line, kind bill.Kind) (found []settlement.Line) {
 	for _, l := range lines {
@@ -229,7 +268,12 @@ func (e *Estimate) Forecast() ([]settlement.Line, error) {
 	projection := e.projection()
 	e.charges = nil
 	e.projected = nil
-	return e.settleContracts(e.months[len(e.months)-1].Month, projection)
+	lines, err := e.settleContracts(e.months[len(e.months)-1].Month, projection)
+	if err != nil {
+		return nil, err
+	}
+	// A projection changes no closed month, and only resettled has the Late parts.
+	return append(slices.DeleteFunc(lines, e.isClosed), e.resettled...), nil
 }
 
 // projection returns the lines that turn the last month's charges into the expected ones.

@@ -87,15 +87,9 @@ func (l *Loader) load(ctx context.Context, r request, v view) (settlement.Month,
 // loadWithChanged returns a month after the earlier closed months that have changed. That is
 // the order in which the next close settles them.
 func (l *Loader) loadWithChanged(ctx context.Context, r request, v view) ([]settlement.Month, error) {
-	changed, err := l.changedMonths(ctx)
+	requests, err := l.changedBefore(ctx, r.month)
 	if err != nil {
 		return nil, err
-	}
-	var requests []request
-	for _, c := range changed.retained {
-		if c.Month < r.month {
-			requests = append(requests, request{month: c.Month, idle: c.Idle, contract: true})
-		}
 	}
 	return l.loadAll(ctx, append(requests, r), v)
 }

@@ -56,7 +56,7 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 	if v.history == asClosed {
 		return c, nil
 	}
-	if c.Balances, err = l.readBalances(ctx); err != nil {
+	if c.Credits, err = l.otherDraws(ctx, r.month); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -92,17 +92,4 @@ func (l *Loader) readCharges(ctx context.Context, month bill.Month, uids []strin
 		return reader.Month(ctx, month, uids)
 	}
 	return reader.Through(ctx, month, uids, through)
-}
-
-// readBalances returns what is left of each credit that an account has now.
-func (l *Loader) readBalances(ctx context.Context) (contract.Balances, error) {
-	if l.balances != nil {
-		return l.balances, nil
-	}
-	drawn, err := l.snapshot.Drawn(ctx, 0)
-	if err != nil {
-		return nil, err
-	}
-	l.balances, err = contract.Remaining(l.accounts, drawn)
-	return l.balances, err
 }

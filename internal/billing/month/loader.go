@@ -35,16 +35,17 @@ type Loader struct {
 	closes   store.Closes
 
 	hasContracts bool
-	accounts     []contract.Account
-	byUID        map[string]*contract.Account
+	histories    []contract.History
+	byUID        map[string]contract.History
 	catalog      *contract.Catalog
 
 	parties     *contract.Parties
 	memberships map[bill.Month]*contract.Membership
 	records     recordIndex
-	balances    contract.Balances
+	draws       map[bill.Month]contract.Balances
 	sharing     *sharing
 	changed     *changedMonths
+	dropped     map[bill.Month]bool
 }
 
 // NewLoader returns a Loader. For a cluster without contracts it runs two statements.
@@ -57,8 +58,8 @@ func NewLoader(ctx context.Context, s *store.Snapshot, o Options) (*Loader, erro
 		closes = slices.DeleteFunc(closes, func(c store.Close) bool { return c.Period > o.AsOf })
 	}
 	l := &Loader{
-		snapshot: s, options: o, closes: closes, byUID: map[string]*contract.Account{}, catalog: contract.NewCatalog(),
-		memberships: map[bill.Month]*contract.Membership{},
+		snapshot: s, options: o, closes: closes, byUID: map[string]contract.History{}, catalog: contract.NewCatalog(),
+		memberships: map[bill.Month]*contract.Membership{}, dropped: map[bill.Month]bool{},
 	}
 	for offering, pricing := range o.ProposedTerms {
 		if err := l.catalog.AddProposal(offering, pricing); err != nil {
@@ -82,11 +83,11 @@ func NewLoader(ctx context.Context, s *store.Snapshot, o Options) (*Loader, erro
 // readContracts reads the accounts and all monthly terms.
 func (l *Loader) readContracts(ctx context.Context) (err error) {
 	s := l.snapshot
-	if l.accounts, err = s.Accounts(ctx); err != nil {
+	if l.histories, err = s.AccountHistories(ctx); err != nil {
 		return err
 	}
-	for i := range l.accounts {
-		l.byUID[l.accounts[i].UID] = &l.accounts[i]
+	for _, h := range l.histories {
+		l.byUID[h.Newest().UID] = h
 	}
 	type row struct {
 		Offering, Rerating string

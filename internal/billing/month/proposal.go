@@ -33,27 +33,39 @@ type Change struct {
 }
 
 // WhatIf settles a month's final charges as they were charged, and at the proposed prices. The
-// result has all computed lines, whether they are booked or not.
+// result has all computed lines of the month, whether they are booked or not. After also has what
+// the proposal changes in the draws of later closed months.
 func (l *Loader) WhatIf(ctx context.Context, month bill.Month, subs Subscriptions, p Proposal) (Comparison, error) {
-	before, after, err := l.compare(ctx, request{month: month, idle: true, contract: true}, view{Subscriptions: subs, history: asCharged}, p)
+	v := view{Subscriptions: subs, history: asCharged}
+	before, after, err := l.compare(ctx, request{month: month, idle: true, contract: true}, v, func(m settlement.Month) settlement.Month {
+		return l.withContract(l.withIdle(m, subs, p), p)
+	})
 	if err != nil {
 		return Comparison{}, err
 	}
-	return Comparison{Before: allDue(before), After: allDue(after), Missing: missingHours(after)}, nil
+	ofMonth := func(line settlement.Line) bool { return line.Period == month }
+	later, err := settlement.Difference(after.Lines, before.Lines)
+	if err != nil {
+		return Comparison{}, err
+	}
+	later = slices.DeleteFunc(later, ofMonth)
+	return Comparison{Before: allDue(before), After: append(allDue(after), later...), Missing: missingHours(after)}, nil
 }
 
-// allDue returns the computed lines of a settlement without booked idle shares.
+// allDue returns the computed lines of the first month of a settlement without booked idle shares.
 func allDue(r settlement.Result) []settlement.Line {
 	lines := ofKind(r.Lines, bill.KindIdle)
-	for _, c := range r.Contracts {
-		lines = append(lines, c.Due...)
+	if len(r.Contracts) == 0 {
+		return lines
 	}
-	return lines
+	return append(lines, r.Contracts[0].Due...)
 }
 
 // IdleChange returns what a re-rating adds to the Subscriptions' idle shares as they stand.
 func (l *Loader) IdleChange(ctx context.Context, month bill.Month, subs Subscriptions, p Proposal) (Change, error) {
-	before, after, err := l.compare(ctx, request{month: month, idle: true}, view{Subscriptions: subs}, p)
+	before, after, err := l.compare(ctx, request{month: month, idle: true}, view{Subscriptions: subs}, func(m settlement.Month) settlement.Month {
+		return l.withIdle(m, subs, p)
+	})
 	if err != nil {
 		return Change{}, err
 	}
@@ -64,22 +76,28 @@ func (l *Loader) IdleChange(ctx context.Context, month bill.Month, subs Subscrip
 	return Change{Lines: lines, Missing: missingHours(after)}, nil
 }
 
-// ContractChange returns what a re-rating adds to the month's contracts. Its Lines must include
-// the result of IdleChange. The Snapshot must have no scope, because a contract can change the
+// ContractChange returns what a re-rating adds to the month's contracts, and to the draws of
+// later closed months. Its Lines must include the result of IdleChange. The Snapshot must have no scope, because a contract can change the
 // amounts of other Subscriptions than the re-rated ones.
 func (l *Loader) ContractChange(ctx context.Context, month bill.Month, p Proposal) ([]settlement.Line, error) {
 	if !l.hasContracts {
 		return nil, nil
 	}
 	closed := l.closes.Closed(month)
-	var v view
+	versions, err := l.snapshot.Versions(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	v := view{Subscriptions: Subscriptions{Versions: versions}}
 	if closed { // Late charges are left to the next close.
-		var err error
 		if v.through, err = l.snapshot.Cutoffs(ctx, l.closes.Last()); err != nil {
 			return nil, err
 		}
 	}
-	before, after, err := l.compare(ctx, request{month: month, contract: true}, v, p)
+	// The idle shares of a closed month are booked.
+	before, after, err := l.compare(ctx, request{month: month, idle: !closed, contract: true}, v, func(m settlement.Month) settlement.Month {
+		return l.withContract(m, p)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -93,29 +111,42 @@ func (l *Loader) ContractChange(ctx context.Context, month bill.Month, p Proposa
 	return lines, nil
 }
 
-// compare settles a month without and with a proposal.
-func (l *Loader) compare(ctx context.Context, r request, v view, p Proposal) (before, after settlement.Result, err error) {
+// compare settles a month, and the closed ones that share a credit with it, without and with a change.
+func (l *Loader) compare(
+	ctx context.Context, r request, v view, change func(settlement.Month) settlement.Month,
+) (before, after settlement.Result, err error) {
 	original, err := l.load(ctx, r, v)
 	if err != nil {
 		return before, after, err
 	}
-	proposed := l.with(original, v.Subscriptions, p)
-	if before, err = settlement.Settle(nil, original); err != nil {
+	months, err := l.withCreditsOfOthers(ctx, original, v)
+	if err != nil {
 		return before, after, err
 	}
-	after, err = settlement.Settle(nil, proposed)
+	proposed := slices.Clone(months)
+	proposed[0] = change(original)
+	if before, err = settlement.Settle(nil, months...); err != nil {
+		return before, after, err
+	}
+	after, err = settlement.Settle(nil, proposed...)
 	return before, after, err
 }
 
-// with returns a copy of a loaded month to which the proposal applies.
-func (l *Loader) with(m settlement.Month, subs Subscriptions, p Proposal) settlement.Month {
-	if m.Idle != nil {
-		proposed := *m.Idle
-		proposed.Layers = append(slices.Clip(proposed.Layers), p.Layer)
-		proposed.Changes = maps.Clone(proposed.Changes)
-		proposed.Changes[p.Layer.ID] = l.sharing.changes(p.Quantities, subs)
-		m.Idle = &proposed
+// withIdle returns a copy of a loaded month whose idle cost is divided under the proposal.
+func (l *Loader) withIdle(m settlement.Month, subs Subscriptions, p Proposal) settlement.Month {
+	if m.Idle == nil {
+		return m
 	}
+	proposed := *m.Idle
+	proposed.Layers = append(slices.Clip(proposed.Layers), p.Layer)
+	proposed.Changes = maps.Clone(proposed.Changes)
+	proposed.Changes[p.Layer.ID] = l.sharing.changes(p.Quantities, subs)
+	m.Idle = &proposed
+	return m
+}
+
+// withContract returns a copy of a loaded month whose contracts have the proposal's lines and terms.
+func (l *Loader) withContract(m settlement.Month, p Proposal) settlement.Month {
 	if m.Contract == nil {
 		return m
 	}

@@ -3,9 +3,9 @@ package objects
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
@@ -16,6 +16,11 @@ func ValidateAccount(a *v1alpha1.BillingAccount) error {
 	if err := validateNamespaceSelector(&a.Spec.NamespaceSelector); err != nil {
 		return err
 	}
+	if value, set := a.Annotations[v1alpha1.AnnotationAppliesFrom]; set {
+		if _, valid := contract.ParseAppliesFrom(value); !valid {
+			return fmt.Errorf("metadata.annotations[%s]: must be a month such as %q, or %q for a further edit", v1alpha1.AnnotationAppliesFrom, "2027-01", "2027-01/2")
+		}
+	}
 	limit := decimal.FromMicros(math.MaxInt64)
 	sums := map[v1alpha1.Currency]decimal.Decimal{}
 	for i, c := range a.Spec.Credits {
@@ -23,28 +28,6 @@ func ValidateAccount(a *v1alpha1.BillingAccount) error {
 		sums[c.Currency] = sums[c.Currency].Add(amount)
 		if err != nil || sums[c.Currency].Cmp(limit) > 0 {
 			return fmt.Errorf("spec.credits[%d].amount: the credits in %s must add up to at most %s; use an amount such as %q", i, c.Currency, limit, "1000.00")
-		}
-	}
-	return nil
-}
-
-// CheckDrawnCredits returns an error if credits do not grant what has been drawn.
-func CheckDrawnCredits(credits []v1alpha1.Credit, balances []v1alpha1.CreditBalance) error {
-	for _, b := range balances {
-		drawn, err := decimal.Parse(b.Drawn)
-		if err != nil || drawn.Sign() <= 0 {
-			continue
-		}
-		fix := fmt.Sprintf("%s %s are drawn, so keep at least {id: %s, amount: %q, currency: %s}", b.Drawn, b.Currency, b.ID, b.Drawn, b.Currency)
-		i := slices.IndexFunc(credits, func(c v1alpha1.Credit) bool { return string(c.ID) == b.ID })
-		if i < 0 {
-			return fmt.Errorf("spec.credits: credit %s cannot be removed: %s", b.ID, fix)
-		}
-		if string(credits[i].Currency) != b.Currency {
-			return fmt.Errorf("spec.credits[%d].currency cannot be changed: %s", i, fix)
-		}
-		if amount, err := decimal.Parse(string(credits[i].Amount)); err != nil || amount.Cmp(drawn) < 0 {
-			return fmt.Errorf("spec.credits[%d].amount is too low: %s", i, fix)
 		}
 	}
 	return nil

@@ -9,16 +9,12 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 )
 
-func TestCheckDrawnCredits(t *testing.T) {
-	balances := []v1alpha1.CreditBalance{{ID: "unused", Currency: "EUR", Drawn: "0.00"}, {ID: "starter", Currency: "EUR", Drawn: "60.50"}}
-	for want, credit := range map[string]v1alpha1.Credit{
-		"<nil>":                              {ID: "starter", Amount: "60.5", Currency: "EUR"},
-		"spec.credits[0].amount is too low":  {ID: "starter", Amount: "60.499999", Currency: "EUR"},
-		"spec.credits[0].currency cannot be": {ID: "starter", Amount: "100", Currency: "USD"},
-		"credit starter cannot be removed":   {ID: "renamed", Amount: "100", Currency: "EUR"},
-	} {
-		if got := fmt.Sprint(CheckDrawnCredits([]v1alpha1.Credit{credit}, balances)); !strings.Contains(got, want) {
-			t.Errorf("%+v: got %s, want %s", credit, got, want)
+func TestValidateAppliesFrom(t *testing.T) {
+	for value, valid := range map[string]bool{"2027-01": true, "2027-01/2": true, "": false, "2027-13": false, "2027-01-01": false, "January": false} {
+		a := &v1alpha1.BillingAccount{}
+		a.Annotations = map[string]string{v1alpha1.AnnotationAppliesFrom: value}
+		if err := ValidateAccount(a); (err == nil) != valid {
+			t.Errorf("%q: got %v", value, err)
 		}
 	}
 }

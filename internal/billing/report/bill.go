@@ -19,7 +19,7 @@ type Summary struct {
 	From        time.Time `json:"from"`
 	To          time.Time `json:"to"`
 	Total       bill.Sums `json:"total"`
-	Provisional bill.Sums `json:"provisional"` // The part of Total that may change.
+	Provisional bill.Sums `json:"provisional"` // The charges that may change, before any contract.
 
 	Closed  bool   `json:"closed,omitempty"`  // All months of the period are closed.
 	Accrued bool   `json:"accrued,omitempty"` // See Query.

@@ -42,7 +42,7 @@ func (r *entryReader) useCohorts(keys ...bill.Key) {
 // in a month to one of them. The function runs no query.
 func (r *entryReader) representatives(ctx context.Context, month bill.Month) (func(*bill.Version) *bill.Version, error) {
 	accountOf := func(string) string { return "" }
-	if r.cohorts != nil && r.needsAddressees() && len(r.loader.Accounts()) > 0 {
+	if r.cohorts != nil && r.needsAddressees() && r.loader.HasAccounts() {
 		m, err := r.loader.Membership(ctx, month)
 		if err != nil {
 			return nil, err

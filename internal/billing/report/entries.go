@@ -18,7 +18,8 @@ import (
 
 // A Query selects the entries of a bill: charges, which count in their hour, and
 // adjustments, which count in the first hour of the month that bills them. So do the
-// estimates of what closing an open month would add, unless FinalOnly is set.
+// estimates of what closing an open month would add, unless FinalOnly is set. The part of either
+// that follows from late charges counts in their month.
 type Query struct {
 	Period       bill.Period
 	Subscription string // The root of a subtree, as for [store.Snapshot.Resolve]. Empty selects all.

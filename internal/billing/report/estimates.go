@@ -12,7 +12,7 @@ import (
 )
 
 // estimatedSpan returns the months that start within the bill. Like adjustments, estimates count
-// in the first hour of the month that bills them.
+// in the first hour of a month.
 func (r *entryReader) estimatedSpan() month.Span {
 	p := r.query.Period
 	span := month.Span{First: p.Month(), Last: p.LastMonth(), Now: r.query.Now, WithAccounts: r.withAccounts}
@@ -34,7 +34,7 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) (er
 	if err := r.accrueContracts(ctx); err != nil {
 		return err
 	}
-	lines, err := r.estimate.Settle()
+	lines, err := r.estimate.Settle(ctx)
 	if err != nil {
 		return err
 	}
@@ -51,23 +51,30 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) (er
 	})
 }
 
-// visitLines visits the selected lines that the period bills.
+// visitLines visits the parts of the selected lines that count in the period. What follows from
+// late charges counts in their month, and the rest in the month that bills it.
 func (r *entryReader) visitLines(lines []settlement.Line, visit func(bill.Entry) error) error {
-	first := r.estimatedSpan().First
+	span := r.estimatedSpan()
+	visitPart := func(l settlement.Line, amount money.Micros, counted bill.Month) error {
+		if amount == 0 || counted < span.First || counted > span.Last {
+			return nil
+		}
+		l.Amount = amount
+		e := l.Entry(r.versions[l.VersionID])
+		e.Estimated = true
+		e.Time = counted.Start()
+		return visit(e)
+	}
 	closes := r.loader.Closes()
 	selected := bill.Select(r.uids)
 	for _, l := range lines {
-		billed := closes.BillingMonth(l.Period)
-		if billed < first {
-			continue
-		}
 		if !r.withAccounts && (l.AccountUID != "" || !selected.Has(l.UID)) {
 			continue
 		}
-		e := l.Entry(r.versions[l.VersionID])
-		e.Estimated = true
-		e.Time = billed.Start()
-		if err := visit(e); err != nil {
+		if err := visitPart(l, l.Late, l.Period); err != nil {
+			return err
+		}
+		if err := visitPart(l, l.Amount-l.Late, closes.BillingMonth(l.Period)); err != nil {
 			return err
 		}
 	}

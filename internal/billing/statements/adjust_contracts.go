@@ -72,7 +72,7 @@ func (b Booking) prepaid(ctx context.Context, snap *store.Snapshot, loader *mont
 	if err != nil {
 		return 0, err
 	}
-	estimated, err := estimate.Settle()
+	estimated, err := estimate.Settle(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -122,7 +122,7 @@ func (b Booking) warnOfDroppedContracts(ctx context.Context, snap *store.Snapsho
 
 // accountsOf returns the accounts of the rows' Subscriptions, with their terms of the rows' month.
 func accountsOf(ctx context.Context, loader *month.Loader, rows []statement.Adjustment) ([]contract.Account, error) {
-	if len(loader.Accounts()) == 0 {
+	if !loader.HasAccounts() {
 		return nil, nil
 	}
 	membership, err := loader.Membership(ctx, rows[0].Period)

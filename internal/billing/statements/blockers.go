@@ -28,7 +28,7 @@ const (
 // Waivable lists the reasons that --allow turns into warnings. It includes DataDropped
 // because months close in order: a month with deleted charges and an unbilled credit
 // would otherwise block all later ones.
-var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped}
+var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped, ReasonAccountChanged}
 
 // check collects all blockers, the reasons why the month cannot be closed, and all
 // warnings but those of checkUnbilled.

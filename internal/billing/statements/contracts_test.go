@@ -30,25 +30,43 @@ func cpu(hour string, cores int64) charges {
 	return charges{Hour: at(hour), Meter: "cpuHour", Quantity: strconv.FormatInt(cores, 10), Micros: 10 * cores * unit}
 }
 
-// closeAndCompare closes a month, and returns each statement's lines and total. The open
-// month's bill must have had the same total, and the statements must verify.
+// closeAndCompare closes a month, and returns each statement's lines and total. The statements
+// must verify, and the close must change no bill. All bills together must equal all statements.
 func (f fixture) closeAndCompare(month string) (all []string) {
 	f.t.Helper()
-	open := f.bill(store.Scope{}, report.Query{Period: period(month)}).Total
-	var exact bill.Sums
+	bills := func() (totals []string, sum bill.Sums) {
+		for m := bill.MonthNamed("2027-01"); m <= bill.MonthNamed(month); m = m.Next() {
+			total := f.bill(store.Scope{}, report.Query{Period: m.Period()}).Total
+			totals = append(totals, fmt.Sprint(m, total))
+			f.must(sum.AddAll(total))
+		}
+		return totals, sum
+	}
+	open, _ := bills()
 	for _, s := range f.close(closeRequest(month, statements.Waivable...)).Statements {
 		for _, l := range s.Lines {
 			all = append(all, strings.Join(strings.Fields(fmt.Sprint(path.Join(l.LineNamespace, l.Name), " ", l.Period, " ", l.Kind, " ", l.Source(), " ", l.TermID, " ", l.Amount)), " "))
-			if l.Kind != bill.KindCharge || l.Period.String() == month { // A bill has late charges in their own month.
-				f.must(exact.Add(s.Currency, l.Exact))
-			}
 		}
 		all = append(all, "= "+s.Addressee()+" "+s.Total)
 	}
-	closed := f.bill(store.Scope{}, report.Query{Period: period(month)}).Total
-	f.want([]string{fmt.Sprint(open), fmt.Sprint(closed)}, fmt.Sprint(exact), fmt.Sprint(exact))
+	closed, sum := bills()
+	f.want(closed, open...)
+	f.want([]string{fmt.Sprint(sum)}, fmt.Sprint(f.issuedTotal()))
 	f.want(f.differences())
 	return all
+}
+
+// issuedTotal returns the exact sum of all statements.
+func (f fixture) issuedTotal() (sum bill.Sums) {
+	f.t.Helper()
+	f.must(f.Store.Read(f.t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		issued, err := statements.List(f.t.Context(), s, statements.Filter{})
+		for i := range issued {
+			f.must(sum.Add(issued[i].Currency, issued[i].Exact))
+		}
+		return err
+	}))
+	return sum
 }
 
 func (f fixture) bill(scope store.Scope, q report.Query) (b report.Bill) {
@@ -188,14 +206,6 @@ func TestSkippedMonthGetsTheContract(t *testing.T) {
 	f.closeAndCompare("2027-02")
 	f.Correction(s, "2027-01", "2027-03", "EUR", 100*unit)
 	f.want(f.closeAndCompare("2027-03"), "acme-a/app 2027-01 correction 100.00", "2027-01 discount contract -10.00", "= acme 90.00")
-}
-
-func TestMovedMinimumDrawsAWarning(t *testing.T) {
-	f := newFixture(t)
-	acme := f.Account(account{Name: "acme", Terms: `"minimum": {"amount": "800", "currency": "EUR"}`})
-	acme.At, acme.Terms = at("2027-02"), `"minimum": {"amount": "1000", "currency": "EUR", "from": "2027-02"}`
-	f.Account(acme)
-	f.want(reasons(f.close(closeRequest("2027-01")).Warnings), "ContractNotApplied acme")
 }
 
 // The controller reopens an account, and closes its namesake, once a restore is confirmed.

@@ -22,7 +22,7 @@ func (d *draft) checkCreditCurrencies() {
 		billed[s.AccountUID] = append(billed[s.AccountUID], s.Currency)
 	}
 	for _, uid := range slices.Sorted(maps.Keys(billed)) {
-		account := d.loader.Account(uid)
+		account := d.loader.AccountIn(uid, d.Month)
 		if account == nil {
 			continue
 		}

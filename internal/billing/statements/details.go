@@ -51,7 +51,7 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 		s.Detailed = true
 		s.Tenant = d.tenant(s)
 		s.CustomMeters = customMeters(s, catalog)
-		if account := d.loader.Account(s.AccountUID); account != nil {
+		if account := d.loader.AccountIn(s.AccountUID, d.Month); account != nil {
 			s.AccountDeleted = !account.DeletedAt.IsZero()
 			if s.Credits, err = account.StatementBalances(s, drawn); err != nil {
 				return err
@@ -65,8 +65,10 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 // if all of its Subscriptions belong to the statement's account or namespace.
 func (d directory) contractDetails(e settlement.Explanation, s *statement.Statement, l *statement.Line) statement.LineDetails {
 	return e.Details(s, l, func(p *settlement.Pool) bool {
-		return p.AccountUID == s.AccountUID &&
-			(p.AccountUID != "" || !slices.ContainsFunc(p.UIDs, func(uid string) bool { return d.namespaceUIDs[uid] != d.namespaceUIDs[l.UID] }))
+		if p.AccountUID != "" {
+			return p.AccountUID == s.AccountUID
+		}
+		return !slices.ContainsFunc(p.UIDs, func(uid string) bool { return d.namespaceUIDs[uid] != d.namespaceUIDs[l.UID] })
 	})
 }
 

@@ -98,9 +98,7 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 		return err
 	}
 	d.warnOfDroppedIdle(settled.DroppedIdle)
-	if err := d.warnOfUnappliedContracts(ctx, snap, settled.DroppedContracts); err != nil {
-		return err
-	}
+	d.checkContracts(settled)
 	if err := d.warnOfLongFees(ctx, snap, settled.Lines); err != nil {
 		return err
 	}

@@ -49,6 +49,6 @@ func contractAdjustment(loader *month.Loader, l settlement.Line) statement.Adjus
 func adjustmentOf(l settlement.Line) statement.Adjustment {
 	return statement.Adjustment{
 		ID: l.AdjustmentID, Kind: l.Kind, UID: l.UID, VersionID: l.VersionID, Meter: statement.Optional(l.Meter.Meter()), Class: l.Meter.Class(), Period: l.Period,
-		Currency: l.Currency, Amount: bill.Micros(l.Amount), Quantity: l.Quantity, AccountUID: l.AccountUID, TermID: l.TermID,
+		Currency: l.Currency, Amount: bill.Micros(l.Amount), Late: bill.Micros(l.Late), Quantity: l.Quantity, AccountUID: l.AccountUID, TermID: l.TermID,
 	}
 }

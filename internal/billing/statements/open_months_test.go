@@ -26,7 +26,7 @@ func TestAMonthWithOnlyAZeroFee(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
 			f.Account(account{Name: "acme", At: at("2027-03-05"), Terms: `"minimum": {"amount": "50", "currency": "EUR", "from": "2027-01"},
-				"credits": [{"id": "starter", "amount": "70", "currency": "EUR"}]`})
+				"credits": [{"id": "starter", "amount": "70", "currency": "EUR", "from": "2027-01"}]`})
 			f.member("acme-a", "acme", "", cpu("2027-01-10", 1), cpu("2027-03-10", 1))
 			f.member("free", tc.tenant, "", zeroFee("2027-02-02"))
 			f.want([]string{f.total(store.Scope{}, report.Query{Period: period("2027-03"), Now: at("2027-03-20")})}, tc.march)

@@ -56,8 +56,8 @@ func playContracts(t *testing.T, seeds uint64) {
 				open := p.bill(store.Scope{}, report.Query{Period: period(month)}).Total
 				issued := p.closeDespiteKills(month)
 				p.issued = append(p.issued, issued...)
-				p.equal("the open bill of "+month, p.billed(month, ""), open)
 				p.checkReference(month, issued)
+				p.equal("the open bill of "+month, p.billed(month, ""), open)
 				p.checkCredits(month)
 				if t.Failed() {
 					t.Fatalf("terms: %s\ncontract: %s", p.json(p.terms), p.json(p.contract))
@@ -67,7 +67,7 @@ func playContracts(t *testing.T, seeds uint64) {
 				for _, name := range []string{"", "acme"} {
 					p.equal("the bill of "+month+" "+name, p.billed(month, name), p.bill(store.Scope{}, report.Query{Period: period(month), Account: name}).Total)
 				}
-				p.checkExport(month)
+				p.wantExport(month)
 			}
 			p.want(p.differences())
 		})
@@ -315,40 +315,41 @@ func (p *contractPlay) checkCredits(closed string) {
 	}
 }
 
-// billed returns what the statements say that a month's bill must have, for an account or
-// for all. A bill has late charges in their own month.
+// billed returns what the reference says that a month's bill must have, for an account or for all.
 func (p *contractPlay) billed(month, name string) (sums bill.Sums) {
-	for _, s := range p.issued {
-		for _, l := range s.Lines {
-			in := s.Period
-			if l.Kind == bill.KindCharge {
-				in = l.Period
-			}
-			if in.String() == month && (name == "" || name == s.AccountName) {
-				p.must(sums.Add(s.Currency, l.Exact))
+	for addressee, ledger := range p.ledgers {
+		for currency, micros := range ledger.Bill(month) {
+			if name == "" || name == addressee {
+				p.must(sums.Add(currency, bill.Micros(micros)))
 			}
 		}
 	}
 	return sums
 }
 
-func (p *contractPlay) checkExport(month string) {
+// wantExport compares the FOCUS export of a closed month with its statements.
+func (f fixture) wantExport(month string) {
+	f.t.Helper()
+	var issued []statement.Statement
 	var file bytes.Buffer
-	p.must(p.Store.Read(p.t.Context(), store.Scope{}, func(s *store.Snapshot) error {
-		_, err := export.Write(p.t.Context(), s, export.Request{Month: bill.MonthNamed(month), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, &file)
+	f.must(f.Store.Read(f.t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		var err error
+		issued, err = statements.List(f.t.Context(), s, statements.Filter{Month: bill.MonthNamed(month)})
+		f.must(err)
+		_, err = export.Write(f.t.Context(), s, export.Request{Month: bill.MonthNamed(month), Format: export.CSV, Granularity: focus.Day, Version: focus.V12}, &file)
 		return err
 	}))
 	rows, err := csv.NewReader(&file).ReadAll()
-	p.must(err)
+	f.must(err)
 	invoice, cost := slices.Index(rows[0], "InvoiceId"), slices.Index(rows[0], "BilledCost")
 	want, got := map[string]int64{}, map[string]int64{}
-	for _, s := range p.issued {
-		if s.Period.String() == month {
-			want[string(s.Number)] = reference.Term{Amount: s.Total}.Micros()
-		}
+	for _, s := range issued {
+		want[string(s.Number)] = reference.Term{Amount: s.Total}.Micros()
 	}
 	for _, row := range rows[1:] {
 		got[row[invoice]] += reference.Term{Amount: row[cost]}.Micros()
 	}
-	p.equal("the export of "+month, want, got)
+	if diff := cmp.Diff(want, got); diff != "" {
+		f.t.Errorf("%s: -statements, +export:\n%s", month, diff)
+	}
 }

@@ -59,7 +59,8 @@ func (q RerateRequest) Validate() error {
 // minus the charges and what earlier Rerate calls added. For example, repricing a charge
 // of 10 to 8 and then to 9 stores -2 and then +1. It changes only the selected meters and
 // hours for which the prices have a value. For a closed month it also books the change of
-// the idle shares and of what contracts add. Its errors are those of Adjust and whatif.Correct.
+// the idle shares and of what contracts add. Other prices that change no amount get one row of zero,
+// because later re-ratings build on them. Its errors are those of Adjust and whatif.Correct.
 func Rerate(ctx context.Context, db *store.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
@@ -87,6 +88,8 @@ type rerating struct {
 	namespaces []string // Never nil, which would be stored as NULL.
 
 	idleChange, contractChange bill.Sums
+
+	deferred bool // It changes only amounts that are not booked yet, and is not stored.
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
@@ -136,6 +139,10 @@ func (r *rerating) prepare(ctx context.Context, snap *store.Snapshot) (rows []st
 	if err := r.check(rows); err != nil {
 		return nil, err
 	}
+	if len(rows) == 0 && !r.deferred && corrected.LatentUID != "" {
+		// The row gives the re-rating an id that can be repeated and reversed.
+		rows = append(rows, statement.Adjustment{Kind: bill.KindRerate, UID: corrected.LatentUID, Period: r.Month, Currency: bill.UnknownCurrency})
+	}
 	if len(rows) == 0 || r.DryRun {
 		return rows, nil
 	}
@@ -165,8 +172,10 @@ func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []set
 	case loader.Closes().Closed(r.Month):
 		lines = slices.Concat(lines, corrected.Idle, terms)
 	case len(lines) == 0 && len(corrected.Idle) > 0:
+		r.deferred = true
 		r.warn(fmt.Sprintf("these prices change only idle shares, which are not booked yet; run this again when %s is closed", r.Month))
 	case len(lines) == 0 && len(terms) > 0:
+		r.deferred = true
 		r.warn(fmt.Sprintf("these prices change only monthly terms, which are not booked yet; run this again when %s is closed", r.Month))
 	default:
 		if r.idleChange, err = sumLines(corrected.Idle); err != nil {

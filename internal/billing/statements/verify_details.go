@@ -122,7 +122,10 @@ func (c closeCheck) checkContractDetails(result settlement.ContractResult) {
 			if l := &s.Lines[j]; l.AdjustmentID == id && l.Period == period && (c.uid == "" || l.UID == c.uid && s.AccountUID == "") {
 				// Whether one namespace had a whole pool depends on uids that can be recorded after the close.
 				shown := func(p *settlement.Pool) bool {
-					return p.AccountUID == s.AccountUID && (p.AccountUID != "" || l.Terms != nil)
+					if p.AccountUID == "" {
+						return l.Terms != nil
+					}
+					return p.AccountUID == s.AccountUID
 				}
 				c.compareDetails(s, l, explained.Details(s, l, shown))
 			}

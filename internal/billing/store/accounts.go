@@ -22,17 +22,56 @@ func (s *Snapshot) Accounts(ctx context.Context) ([]contract.Account, error) {
 		return nil, err
 	}
 	accounts := make([]contract.Account, len(versions))
-	for i, v := range versions {
-		a := &accounts[i]
-		if err := json.Unmarshal(v.Spec, a); err != nil {
-			return nil, fmt.Errorf("cannot read BillingAccount %s: %w", v.Name, err)
+	for i := range versions {
+		v, err := AccountVersion(versions[i])
+		if err != nil {
+			return nil, err
 		}
-		a.UID = v.UID
-		a.Name = v.Name
-		a.CreatedAt = v.CreatedAt
-		a.DeletedAt = v.DeletedAt
+		accounts[i] = v.Account
 	}
 	return accounts, nil
+}
+
+// AccountHistories returns all versions of each BillingAccount, in the order of [Snapshot.Accounts].
+func (s *Snapshot) AccountHistories(ctx context.Context) ([]contract.History, error) {
+	return s.accountHistories(ctx, "")
+}
+
+func (s *Snapshot) accountHistories(ctx context.Context, uid string) (all []contract.History, _ error) {
+	rows, err := postgres.BillingAccounts.History(ctx, s.Tx, s.ClusterID, uid)
+	if err != nil {
+		return nil, err
+	}
+	count := map[string]int{}
+	for i := range rows {
+		count[rows[i].UID]++
+	}
+	byUID := map[string]contract.History{}
+	for i := range rows {
+		v, err := AccountVersion(rows[i])
+		if err != nil {
+			return nil, err
+		}
+		byUID[v.UID] = append(byUID[v.UID], v)
+		if len(byUID[v.UID]) == count[v.UID] {
+			all = append(all, byUID[v.UID])
+		}
+	}
+	return all, nil
+}
+
+// AccountVersion decodes a version of a BillingAccount.
+func AccountVersion(row postgres.ObjectVersion) (contract.Version, error) {
+	var v contract.Version
+	if err := json.Unmarshal(row.Spec, &v); err != nil {
+		return v, fmt.Errorf("cannot read BillingAccount %s: %w", row.Name, err)
+	}
+	v.UID = row.UID
+	v.Name = row.Name
+	v.CreatedAt = row.CreatedAt
+	v.DeletedAt = row.DeletedAt
+	v.ValidFrom = row.ValidFrom
+	return v, nil
 }
 
 // Account returns the BillingAccount that has a name, or else the last one that had it. It
@@ -76,18 +115,35 @@ func (s *Snapshot) WithoutAccounts(ctx context.Context) (*Snapshot, error) {
 // Drawn returns what is booked against each prepaid credit for the statements through a month,
 // or for all statements, including future ones, if the month is zero. It ignores the scope.
 func (s *Snapshot) Drawn(ctx context.Context, through bill.Month) (contract.Balances, error) {
+	byMonth, err := s.DrawnByMonth(ctx, through)
+	if err != nil {
+		return nil, err
+	}
+	drawn := contract.Balances{}
+	for _, ofMonth := range byMonth {
+		drawn.Add(ofMonth)
+	}
+	return drawn, nil
+}
+
+// DrawnByMonth is like Drawn, by the month that each draw pays for.
+func (s *Snapshot) DrawnByMonth(ctx context.Context, through bill.Month) (map[bill.Month]contract.Balances, error) {
 	type row struct {
 		contract.CreditKey
 
+		Month  bill.Month
 		Amount money.Micros
 	}
 	args := pgx.NamedArgs{"before": nil}
 	if !through.IsZero() {
 		args["before"] = through.End()
 	}
-	drawn := contract.Balances{}
+	drawn := map[bill.Month]contract.Balances{}
 	err := postgres.Each(ctx, s.Tx, s.Query("the credits", sqlFile("drawn_credits"), args), func(r *row) error {
-		drawn[r.CreditKey] = r.Amount
+		if drawn[r.Month] == nil {
+			drawn[r.Month] = contract.Balances{}
+		}
+		drawn[r.Month][r.CreditKey] = r.Amount
 		return nil
 	})
 	return drawn, err

@@ -54,6 +54,10 @@ type Corrected struct {
 	Idle       []settlement.Line
 	Quantities []postgres.ReratedQuantity
 
+	// LatentUID is one of the Subscriptions that get other prices than they had, or empty. Even if
+	// no amount changes, those of a later re-rating can depend on them.
+	LatentUID string
+
 	Warnings []string
 }
 
@@ -101,7 +105,7 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 		return Corrected{}, err
 	}
 	r.coverClasses(earlier)
-	result := Corrected{Covered: layer.Covered, Quantities: r.quantities, Layer: layer}
+	result := Corrected{Covered: layer.Covered, Quantities: r.quantities, Layer: layer, LatentUID: r.firstRepriced(earlier)}
 	if result.Differences, err = r.differences(c.Month); err != nil {
 		return Corrected{}, err
 	}

@@ -281,15 +281,35 @@ func withSummary(s report.Summary, table func(io.Writer)) func(io.Writer) {
 			fmt.Fprintf(w, "\n%s of the total corrects earlier months.\n", formatSums(s.Corrections))
 		}
 		if len(s.Provisional) > 0 {
-			fmt.Fprintf(w, "\n%s of the total is provisional and may change.\n", formatSums(s.Provisional))
+			fmt.Fprintf(w, "\n%s of %s is provisional and may change.\n", formatSums(s.Provisional), provisionalBase(s))
 		}
 		if len(s.Estimated) > 0 {
-			fmt.Fprintf(w, "\n%s of the total is an estimate of %s. They are booked when the month is closed.\n", formatSums(s.Estimated), estimated(s))
+			fmt.Fprintf(w, "\n%s of the total is an estimate of %s. They are booked %s.\n", formatSums(s.Estimated), estimated(s), bookingTime(s))
 		}
 		if s.Total[bill.UnknownCurrency] != 0 {
 			fmt.Fprintln(w, "\nXXX marks fees that were charged without a currency. Set one with close --assume-currency.")
 		}
 	}
+}
+
+// provisionalBase names what the provisional amount is a part of. It can exceed a total that
+// contracts or credits have lowered.
+func provisionalBase(s report.Summary) string {
+	lowered := s.ContractsPending
+	for currency, amount := range s.Provisional {
+		lowered = lowered || amount > s.Total[currency]
+	}
+	if lowered {
+		return "the charges, before contract terms and adjustments,"
+	}
+	return "the total"
+}
+
+func bookingTime(s report.Summary) string {
+	if s.Closed { // They follow from late charges.
+		return "by the next close"
+	}
+	return "when the month is closed"
 }
 
 func estimated(s report.Summary) string {

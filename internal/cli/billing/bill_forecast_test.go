@@ -69,7 +69,7 @@ acme/platform   400.00 EUR   31.80 EUR   441.77 EUR   ForecastExceeded
 	if guide, err := os.ReadFile("../../../docs/guides/budgets.md"); err != nil || !strings.Contains(string(guide), table) {
 		t.Errorf("the guide does not show this table (%v):\n%s", err, table)
 	}
-	wantEqual(t, "meter,currency,total,forecast\n,EUR,-6.000000,-6.000000\ncpuHour,EUR,13.800000,111.771428\nsubscription,EUR,24.000000,336.000000\n",
+	wantEqual(t, "meter,currency,total,forecast\n(correction),EUR,-6.000000,-6.000000\ncpuHour,EUR,13.800000,111.771428\nsubscription,EUR,24.000000,336.000000\n",
 		run("-n acme --by meter -o csv"))
 	wantText(t, ",0,active,EUR,18.000000,31.800000,330.000000,441.771428,400.000000,ForecastExceeded\n", run("-n acme -o csv"))
 	wantText(t, "2027-02-28,EUR,0.000000,316.114286\n", run("--by day -o csv")) // 300 + 12 + 28.80 ÷ 7.

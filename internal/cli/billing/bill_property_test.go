@@ -57,7 +57,7 @@ func seedEntries(db *billingtest.DB, r *rand.Rand) (entries []seededEntry) {
 		}
 		if credit := -1 - r.Int64N(1e14); r.IntN(3) == 0 {
 			db.Correction(s, "2027-01", "2027-02", "EUR", credit)
-			record(billingtest.At("2027-02"), "", "EUR", credit, false)
+			record(billingtest.At("2027-02"), "(correction)", "EUR", credit, false)
 		}
 		parents = append(parents, s.UID)
 	}

@@ -157,6 +157,24 @@ func TestBillShowsLabelsAsText(t *testing.T) {
 	wantText(t, `=1\x1b[2J\u202e   -1.50 EUR`, runPlugin(t, db.DSN, "bill", "--by=label:team").stdout)
 }
 
+func TestBillNamesAdjustmentsWithoutAMeter(t *testing.T) {
+	db := billingtest.New(t)
+	s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web"})
+	db.Correction(s, "2027-02", "2027-02", "EUR", -1500000)
+	wantEqual(t, "meter,currency,total\r\n(correction),EUR,-1.500000\r\n", runPlugin(t, db.DSN, "bill", "--by=meter", "-ocsv").stdout)
+}
+
+// A discount lowers the total below the provisional charges.
+func TestProvisionalAmountNamesItsBase(t *testing.T) {
+	db := billingtest.New(t)
+	s := db.Subscription(billingtest.Subscription{Namespace: "a", Name: "web", NamespaceLabels: billingtest.Tenant("acme")})
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-02-03"), Meter: "cpuHour", Micros: 4e6, Provisional: true})
+	wantText(t, "4.00 EUR of the total is provisional", runPlugin(t, db.DSN, "bill").stdout)
+
+	db.Account(billingtest.Account{Name: "acme", Terms: `"discounts": [{"id": "half", "percent": "50"}]`})
+	wantText(t, "4.00 EUR of the charges, before contract terms and adjustments, is provisional", runPlugin(t, db.DSN, "bill").stdout)
+}
+
 func readBill(t *testing.T, db *billingtest.DB, args ...string) report.Bill {
 	t.Helper()
 	return decodeJSON[report.Bill](t, runPlugin(t, db.DSN, append([]string{"bill", "-ojson"}, args...)...).wantCode(t, 0).stdout)

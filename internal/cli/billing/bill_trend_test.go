@@ -44,7 +44,7 @@ func TestTrend(t *testing.T) {
 	}
 	for args, want := range map[string]string{
 		"bill --period 2027-01 --by namespace --accrued":              "acme,EUR,911.400000\nlabs,EUR,868.000000\n",
-		"bill --period 2027-01-01..2027-01-30 --by meter --accrued":   ",EUR,-30.000000\ncpuHour,EUR,72.000000\nsubscription,EUR,1680.000000\n",
+		"bill --period 2027-01-01..2027-01-30 --by meter --accrued":   "(correction),EUR,-30.000000\ncpuHour,EUR,72.000000\nsubscription,EUR,1680.000000\n",
 		"bill --period 2027-01-31..2027-02-28 --by day --accrued":     "2027-01-31,EUR,57.400000\n2027-02-01,EUR,64.400000\n2027-02-02,EUR,64.400000\n2027-02-03,EUR,33.491666\n",
 		"bill --period 2027-03 --by day --accrued":                    "",
 		"bill --months 2 --by namespace -n acme --accrued":            "2027-01,acme,EUR,911.400000\n2027-02,acme,EUR,83.500000\n",

@@ -85,6 +85,22 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 		fmt.Fprintln(w, "These prices change no amount. Nothing was written.")
 		return
 	}
+	if booked.Adjustments[0].Amount == 0 {
+		fmt.Fprintln(w, "This changes no amount, only the prices that later re-ratings of the month build on.")
+	} else {
+		writeAmounts(w, booked)
+	}
+	switch first := booked.Adjustments[0]; {
+	case booked.Created:
+		fmt.Fprintf(w, "\nBooked %s.\n", first.ID)
+	case first.CreatedAt != nil:
+		fmt.Fprintf(w, "\n%s was already booked. Nothing was written.\n", first.ID)
+	default:
+		fmt.Fprintln(w, "\nNothing was written (dry run).")
+	}
+}
+
+func writeAmounts(w io.Writer, booked statements.BookingResult) {
 	t := newTable("SUBSCRIPTION", "KIND", "METER", "PERIOD", "BILLED IN", "AMOUNT")
 	for _, a := range booked.Adjustments {
 		t.row(cmp.Or(path.Join(a.Namespace, a.Name), "account "+a.AccountName), strings.TrimSpace(string(a.Kind)+" "+a.TermID), cmp.Or(a.Source(), "-"), a.Period, a.BillingPeriod, number(a.Amount.Decimal()+" "+a.Currency))
@@ -98,14 +114,6 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 	}
 	if len(booked.ContractChange) > 0 {
 		fmt.Fprintf(w, "\nMonthly terms and contracts change by %s. They are booked when the month is closed.\n", formatSums(booked.ContractChange))
-	}
-	switch first := booked.Adjustments[0]; {
-	case booked.Created:
-		fmt.Fprintf(w, "\nBooked %s.\n", first.ID)
-	case first.CreatedAt != nil:
-		fmt.Fprintf(w, "\n%s was already booked. Nothing was written.\n", first.ID)
-	default:
-		fmt.Fprintln(w, "\nNothing was written (dry run).")
 	}
 }
 

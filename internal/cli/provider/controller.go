@@ -160,7 +160,7 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	var openWebhooks func() error
 	if webhooks != nil {
-		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: now}); err != nil {
+		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: now, Accounts: m}); err != nil {
 			return err
 		}
 	}

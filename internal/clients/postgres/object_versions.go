@@ -61,6 +61,11 @@ func (t VersionTable) Latest(ctx context.Context, db DB, clusterID string) ([]Ob
 	return All[ObjectVersion](ctx, db, t.query("read", sqlFile("latest_objects"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }
 
+// History returns the versions of the object with a uid or, with "", of all objects, oldest first.
+func (t VersionTable) History(ctx context.Context, db DB, clusterID, uid string) ([]ObjectVersion, error) {
+	return All[ObjectVersion](ctx, db, t.query("read", sqlFile("object_history"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid}))
+}
+
 // KindsInUse says which optional kinds a cluster has or had.
 type KindsInUse struct{ Meters, Accounts bool }
 

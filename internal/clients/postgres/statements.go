@@ -146,13 +146,13 @@ func unlessZero(value any) any {
 // AddAdjustments stores the rows of one id.
 func AddAdjustments(ctx context.Context, tx pgx.Tx, clusterID string, rows []statement.Adjustment, now time.Time) error {
 	const columns = "cluster_id id item kind subscription_uid subscription_version_id meter period billing_period " +
-		"currency amount_micros reason reverses created_at account account_uid term_id quantity"
+		"currency amount_micros reason reverses created_at account account_uid term_id late_micros quantity"
 	values := make([][]any, len(rows))
 	for i, a := range rows {
 		values[i] = []any{
 			clusterID, a.ID, i + 1, string(a.Kind), binaryUID(a.UID), optionalID(a.VersionID), nullable(a.Source()), a.Period.Start(),
 			a.BillingPeriod.Start(), a.Currency, int64(a.Amount), a.Reason, nullable(a.Reverses), now.Truncate(time.Second),
-			nullable(a.AccountName), binaryUID(a.AccountUID), nullable(a.TermID), nil,
+			nullable(a.AccountName), binaryUID(a.AccountUID), nullable(a.TermID), unlessZero(int64(a.Late)), nil,
 		}
 		if a.Quantity.Sign() != 0 {
 			values[i][len(values[i])-1] = truncatedNumeric(a.Quantity.Rat())

@@ -14,6 +14,8 @@ type Account struct {
 	Terms     string    // Further fields of its spec, as the members of a JSON object.
 	Tenant    string    // Default: Name.
 	At        time.Time // When this version was recorded. Default: 2027-01-01.
+
+	AppliesFrom string // The annotation applies-from.
 }
 
 // Tenant returns the namespace labels that an Account selects.
@@ -29,6 +31,9 @@ func (db *DB) Account(a Account) Account {
 	spec := fmt.Sprintf(`{"namespaceSelector": {"matchLabels": {"stakater.com/tenant": %q}}`, cmp.Or(a.Tenant, a.Name))
 	if a.Terms != "" {
 		spec += ", " + a.Terms
+	}
+	if a.AppliesFrom != "" {
+		spec += fmt.Sprintf(`, "appliesFrom": %q`, a.AppliesFrom)
 	}
 	object := postgres.ClusterObject{UID: a.UID, Name: a.Name, Generation: db.lastID, CreatedAt: a.At, Spec: []byte(spec + "}")}
 	_, err := postgres.BillingAccounts.Store(db.t.Context(), db.Pool, db.Store.ClusterID, a.At, object, false)

@@ -61,7 +61,7 @@ func (t Term) covers(meter string) bool {
 // its class, or the id of a discount or prepaid credit.
 type Line struct{ Currency, Month, Kind, Subject string }
 
-// An Entry is a charge, a correction or a manual credit.
+// An Entry is a charge, a correction, a re-rating, an idle share or a manual credit.
 type Entry struct {
 	Line
 
@@ -70,58 +70,65 @@ type Entry struct {
 	Micros                 int64
 }
 
+// ofUsage reports whether the entry comes with an hour's usage, and is not booked by a user.
+func (e Entry) ofUsage() bool { return e.Kind == "charge" || e.Kind == "idle" }
+
 func meterOf(source string) string {
 	name, _, _ := strings.Cut(source, "/")
 	return name
 }
 
-// A Ledger issues the statements of one BillingAccount, or of a namespace without one.
+// A Ledger issues the statements of one BillingAccount, or of a namespace without one. Each close
+// computes all months anew, oldest first, and bills the difference from the earlier statements.
 type Ledger struct {
 	terms     map[string]map[string]MonthlyTerms // By Offering and meter.
 	contracts map[string]Contract                // By the month whose close stored them.
 	entries   []Entry
+	closed    int // How many entries the last close had.
 	billed    map[Line]int64
-	limits    map[Line]int64  // What was left of a credit when a month was closed.
-	changed   map[string]bool // Months to settle at the next close.
+	counted   map[string]map[string]int64 // By month and currency.
 }
 
 // NewLedger returns an empty Ledger, given the monthly terms by Offering and meter.
 func NewLedger(terms map[string]map[string]MonthlyTerms) *Ledger {
-	return &Ledger{terms: terms, contracts: map[string]Contract{}, billed: map[Line]int64{}, limits: map[Line]int64{}, changed: map[string]bool{}}
+	return &Ledger{terms: terms, contracts: map[string]Contract{}, billed: map[Line]int64{}, counted: map[string]map[string]int64{}}
 }
 
 // Add records an entry of the open month or of a closed one.
-func (l *Ledger) Add(e Entry) {
-	l.entries = append(l.entries, e)
-	if e.Kind != "credit" {
-		l.changed[e.Month] = true
-	}
-}
+func (l *Ledger) Add(e Entry) { l.entries = append(l.entries, e) }
 
 // Close returns the lines of a month's statements, in micros. They include the differences of
 // the closed months that have changed.
 func (l *Ledger) Close(month string, c Contract) map[Line]int64 {
-	before := maps.Clone(l.billed)
 	l.contracts[month] = c
-	l.changed[month] = true
-	maps.DeleteFunc(l.billed, func(line Line, _ int64) bool { return line.Kind == "credit" })
-	currencies := map[string]bool{}
-	for _, e := range l.entries {
-		currencies[e.Currency] = true
-		if e.Kind == "credit" {
-			l.billed[e.Line] += e.Micros
-		}
+	all := l.settle(l.entries)
+	isLate := func(e Entry) bool { return e.ofUsage() && e.Month < month }
+	timely := l.settle(slices.Concat(l.entries[:l.closed], slices.DeleteFunc(slices.Clone(l.entries[l.closed:]), isLate)))
+	for line, micros := range difference(timely, l.billed) {
+		l.count(month, line.Currency, micros)
 	}
-	for _, changed := range slices.Sorted(maps.Keys(l.changed)) {
-		maps.DeleteFunc(l.billed, func(line Line, _ int64) bool { return line.Month == changed && line.Kind != "credit" })
-		currencies[l.contracts[changed].Minimum.Currency] = true
-		for currency := range currencies {
-			(&settlement{Ledger: l, month: changed, currency: currency, owed: map[string]int64{}}).run(l.contracts[changed])
-		}
+	for line, micros := range difference(all, timely) {
+		l.count(line.Month, line.Currency, micros)
 	}
-	clear(l.changed)
+	lines := difference(all, l.billed)
+	l.billed = all
+	l.closed = len(l.entries)
+	return lines
+}
 
-	lines := maps.Clone(l.billed)
+// Bill returns the total of a closed month's bill, by currency. Late charges and all that follows
+// from them count in their own month, and other changes in the month whose close bills them.
+func (l *Ledger) Bill(month string) map[string]int64 { return l.counted[month] }
+
+func (l *Ledger) count(month, currency string, micros int64) {
+	if l.counted[month] == nil {
+		l.counted[month] = map[string]int64{}
+	}
+	l.counted[month][currency] += micros
+}
+
+func difference(after, before map[Line]int64) map[Line]int64 {
+	lines := maps.Clone(after)
 	for line, micros := range before {
 		lines[line] -= micros
 	}
@@ -129,21 +136,43 @@ func (l *Ledger) Close(month string, c Contract) map[Line]int64 {
 	return lines
 }
 
-func (l *Ledger) drawn(credit string) (micros int64) {
-	for line, amount := range l.billed {
+// settle returns the lines of all closed months.
+func (l *Ledger) settle(entries []Entry) map[Line]int64 {
+	lines := map[Line]int64{}
+	currencies := map[string]bool{}
+	for _, e := range entries {
+		currencies[e.Currency] = true
+		if e.Kind == "credit" {
+			lines[e.Line] += e.Micros
+		}
+	}
+	for _, month := range slices.Sorted(maps.Keys(l.contracts)) {
+		currencies[l.contracts[month].Minimum.Currency] = true
+		for currency := range currencies {
+			s := settlement{terms: l.terms, entries: entries, billed: lines, month: month, currency: currency, owed: map[string]int64{}}
+			s.run(l.contracts[month])
+		}
+	}
+	return lines
+}
+
+// A settlement computes one month in one currency.
+type settlement struct {
+	terms   map[string]map[string]MonthlyTerms
+	entries []Entry
+	billed  map[Line]int64 // Including the earlier months.
+
+	month, currency string
+	owed            map[string]int64 // By meter, before prepaid credits. The empty name has the rest.
+}
+
+func (s *settlement) drawn(credit string) (micros int64) {
+	for line, amount := range s.billed {
 		if line.Kind == "prepaid" && line.Subject == credit {
 			micros -= amount
 		}
 	}
 	return micros
-}
-
-// A settlement computes one month in one currency.
-type settlement struct {
-	*Ledger
-
-	month, currency string
-	owed            map[string]int64 // By meter, before prepaid credits. The empty name has the rest.
 }
 
 func (s *settlement) book(kind, subject, meter string, micros int64) {
@@ -249,11 +278,7 @@ func (s *settlement) credits(all []Term) {
 	draws := make([]int64, len(credits))
 	for i, credit := range credits {
 		line := Line{s.currency, s.month, "prepaid", credit.ID}
-		balance := credit.Micros() - s.drawn(credit.ID)
-		if _, closed := s.limits[line]; !closed {
-			s.limits[line] = balance
-		}
-		draw := min(left, balance, s.limits[line])
+		draw := min(left, credit.Micros()-s.drawn(credit.ID))
 		for subset := range 1 << i {
 			set := []Term{credit}
 			paid := int64(0)

@@ -63,10 +63,6 @@ func checkAccount(ctx context.Context, live client.Reader, req admission.Request
 	if err := cmp.Or(json.Unmarshal(req.Object.Raw, a), objects.ValidateAccount(a)); err != nil {
 		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
 	}
-	// The API server has replaced the request's status with the stored one, or none on creation.
-	if err := objects.CheckDrawnCredits(a.Spec.Credits, a.Status.Credits); err != nil {
-		return deny(http.StatusForbidden, denial{v1alpha1.ReasonCreditBelowDrawn, err.Error()})
-	}
 
 	ctx, cancel := context.WithTimeout(ctx, meterLookupTimeout)
 	defer cancel()

@@ -46,6 +46,9 @@ type Settings struct {
 
 	// Clock is the billing clock. Nil is the system clock.
 	Clock clock.PassiveClock
+
+	// Accounts is the database. Nil leaves the checks that need it to the controller.
+	Accounts Accounts
 }
 
 // Setup registers the webhooks and their readiness checks. The Offering and
@@ -80,9 +83,8 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	server.Register(CustomMeterPath, &admission.Webhook{Handler: d.wrap((&customMeters{cache: mgr.GetClient(), live: mgr.GetAPIReader()}).handler())})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
 	server.Register(PriceBookPath, &admission.Webhook{Handler: &priceBooks{live: mgr.GetAPIReader(), clock: s.Clock}, RecoverPanic: new(bool)})
-	server.Register(WarningsPath, &admission.Webhook{
-		Handler: contracts.wrap(checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)))), RecoverPanic: new(bool),
-	})
+	checks := checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)))
+	server.Register(WarningsPath, &admission.Webhook{Handler: contracts.wrap(checkAccountEdits(s.Accounts, checks)), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {
 			return nil, errors.Wrapf(err, "cannot add readiness check %q", name)

@@ -58,7 +58,7 @@ WITH billed AS NOT MATERIALIZED (
     SELECT a.*
       FROM adjustments AS a
       JOIN subscriptions AS v ON v.cluster_id = a.cluster_id AND v.id = a.subscription_version_id
-     WHERE a.cluster_id = @cluster_id AND a.billing_period = @from
+     WHERE a.cluster_id = @cluster_id AND a.billing_period = @from AND a.amount_micros <> 0
        AND (@namespaces::text[] IS NULL OR v.namespace = ANY (@namespaces) AND a.account_uid IS NULL)
        AND (@owned::uuid[] IS NULL OR v.uid = ANY (@owned)) AND NOT
 {{void_adjustment}}

@@ -220,7 +220,7 @@ func (p *play) bill(month bill.Month, scope store.Scope) map[string]int64 {
 }
 
 // stated is bill for the statements of one account or, without one, of all. It omits late
-// charges, which a bill shows in their own month.
+// charges and the idle shares that follow from them, which a bill shows in their own month.
 func (p *play) stated(month bill.Month, account string) map[string]int64 {
 	amounts := map[string]int64{}
 	for _, s := range p.statements {
@@ -229,11 +229,25 @@ func (p *play) stated(month bill.Month, account string) map[string]int64 {
 		}
 		for _, l := range s.Lines {
 			if l.Kind != bill.KindCharge || l.Period == s.Period {
-				amounts[l.UID+" "+s.Currency] += int64(l.Exact)
+				amounts[l.UID+" "+s.Currency] += int64(l.Exact) - p.latePart(s, l)
 			}
 		}
 	}
 	return amounts
+}
+
+// latePart returns how much of an idle share follows from late charges. It is zero unless the
+// same close billed late charges of the share's month.
+func (p *play) latePart(s statement.Statement, share statement.Line) int64 {
+	p.Helper()
+	isLate := func(l statement.Line) bool { return l.Kind == bill.KindCharge && l.Period == share.Period }
+	hasLate := func(other statement.Statement) bool {
+		return other.Period == s.Period && slices.ContainsFunc(other.Lines, isLate)
+	}
+	if share.Kind != bill.KindIdle || share.Period == s.Period || !slices.ContainsFunc(p.statements, hasLate) {
+		return 0
+	}
+	return int64(p.storedLatePart(s, share))
 }
 
 // checkAudit runs verify on all statements, and on a month's charges. It would report those

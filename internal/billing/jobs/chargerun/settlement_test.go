@@ -2,6 +2,7 @@ package chargerun_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/pgtest"
 )
@@ -137,14 +139,31 @@ func (d *lastDay) close(name, want string) {
 		totals[i] = s.Namespace + " " + s.Total + " " + s.Currency
 		for _, l := range s.Lines {
 			if l.Period.String() == name || l.AdjustmentID != "" { // A bill shows late charges in their own month.
-				d.must(billed.Add(s.Currency, l.Exact))
+				d.must(billed.Add(s.Currency, l.Exact-d.storedLatePart(s, l)))
 			}
 		}
 	}
+	maps.DeleteFunc(billed, func(currency string, sum bill.Micros) bool {
+		_, inBill := before.Total[currency]
+		return sum == 0 && !inBill
+	})
 	verified, err := statements.Verify(d.Context(), d.store, audit.Request{})
 	if got := strings.Join(totals, ", "); got != want || fmt.Sprint(billed) != fmt.Sprint(before.Total) || err != nil || len(verified.Differences) > 0 {
 		d.Errorf("%s: got %q, want %q; billed %v after a bill of %v; verify: %v %q", name, got, want, billed, before.Total, err, verified.Differences)
 	}
+}
+
+// storedLatePart returns the part of an adjustment's line that a bill shows in an earlier month.
+func (s *scenario) storedLatePart(issued statement.Statement, l statement.Line) (micros bill.Micros) {
+	s.Helper()
+	if l.AdjustmentID == "" {
+		return 0
+	}
+	const sql = `SELECT coalesce(sum(late_micros), 0)::bigint FROM adjustments
+		WHERE id = $1 AND subscription_uid::text = $2 AND meter = $3 AND period = $4 AND currency = $5`
+	row := s.db.Pool.QueryRow(s.Context(), sql, l.AdjustmentID, l.UID, string(l.Meter), l.Period.Start(), issued.Currency)
+	s.must(row.Scan(&micros))
+	return micros
 }
 
 func (d *lastDay) wantWarning(text string) {
@@ -332,6 +351,18 @@ func TestReratedRateAppliesToAMeterThatIsAddedLater(t *testing.T) {
 	d.charge(20)
 	d.rerate(bookFile(`cpuHour: "0.05", ramGbHour: "0.5"`), everything, "a rerate ramGbHour -0.5")
 	d.rerate(offeringFile("a", cpuAndMemory), everything, "a rerate cpuHour 0.1")
+}
+
+// 100 core hours at 1.00 with a margin of 20% cost 120.00, whichever is corrected first.
+func TestAReratingThatChangesNoAmountIsKept(t *testing.T) {
+	d := newLastDay(t)
+	d.tenant("a", 10, "resourcePricing: [{name: cpuHour}]")
+	d.hours(10, 20, "EUR", 0, 0, 0, "a 10 10")
+	d.charge(20)
+	d.rerate(offeringFile("a", "resourcePricing: [{name: cpuHour}]"), everything, "")
+	d.rerate(offeringFile("a", "resourcePricing: [{name: cpuHour, margins: {factorMilli: 1200}}]"), everything, "a rerate  0")
+	d.rerate(bookFile(`cpuHour: "1.00"`), everything, "a rerate cpuHour 120")
+	d.close("2027-01", "a 120.00 EUR")
 }
 
 // a and b pay for the same two cores. Whichever is refunded, c has two of four cores.

@@ -1,9 +1,9 @@
 -- Sums the same charges and adjustments as Snapshot.Entries, in one query. Charges without a single currency (NULL or
 -- XXX) are read from the rows, to split them by the PriceBooks that priced them.
 WITH adjusted AS (
-    SELECT subscription_uid AS uid, currency, amount_micros AS amount
-      FROM adjustments
-     WHERE cluster_id = @cluster_id AND billing_period = @from AND account_uid IS NULL
+    SELECT subscription_uid AS uid, currency, amount
+      FROM ({{counted_adjustments}}) AS a
+     WHERE account_uid IS NULL
 ), charged AS (
     SELECT subscription_uid AS uid, nullif(nullif(currency, ''), 'XXX') COLLATE "default" AS currency, sum(amount_micros) AS amount
       FROM charge_sums

@@ -11,5 +11,5 @@ SELECT s.currency
  UNION
 SELECT currency
   FROM adjustments
- WHERE cluster_id = @cluster_id AND subscription_uid = @uid
+ WHERE cluster_id = @cluster_id AND subscription_uid = @uid AND amount_micros <> 0
  ORDER BY 1

@@ -61,8 +61,12 @@ func (e *external) Observe(ctx context.Context, a *v1alpha1.BillingAccount) (man
 	if err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	id := identify(a, records)
-	if e.next, err = objects.Stored(a, a.Spec, e.clockOffset); err != nil {
+	hasDrawn, err := e.hasDrawn(ctx, a)
+	if err != nil {
+		return managed.ExternalObservation{}, err
+	}
+	id := identify(a, records, hasDrawn)
+	if e.next, err = objects.StoredAccount(a, e.clockOffset); err != nil {
 		return managed.ExternalObservation{}, err
 	}
 	e.next.UID = id.uid
@@ -71,15 +75,64 @@ func (e *external) Observe(ctx context.Context, a *v1alpha1.BillingAccount) (man
 		return managed.ExternalObservation{ResourceExists: open}, nil
 	}
 
-	ready := readiness(a, id)
+	ready, stored, err := e.check(ctx, a, id)
+	if err != nil {
+		return managed.ExternalObservation{}, err
+	}
 	if err := e.report(ctx, a, id, ready); err != nil {
 		return managed.ExternalObservation{}, err
 	}
 	if ready.Status != metav1.ConditionTrue || e.mirror == nil {
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	}
-	stored, err := e.mirror.HasObject(ctx, e.next)
-	return managed.ExternalObservation{ResourceExists: open, ResourceUpToDate: stored}, errors.Wrap(err, "cannot look up the BillingAccount in the mirror")
+	return managed.ExternalObservation{ResourceExists: open, ResourceUpToDate: stored}, nil
+}
+
+// check returns the Ready condition, and whether the next version is known to be recorded. Only
+// one that is not gets compared with the account's history and draws.
+func (e *external) check(ctx context.Context, a *v1alpha1.BillingAccount, id identity) (ready metav1.Condition, stored bool, err error) {
+	ready = readiness(a, id)
+	if ready.Status != metav1.ConditionTrue {
+		return ready, false, nil
+	}
+	if stored, err = e.mirror.HasObject(ctx, e.next); err != nil {
+		return ready, false, errors.Wrap(err, "cannot look up the BillingAccount in the mirror")
+	}
+	if stored {
+		return ready, true, nil
+	}
+	standing, now, err := e.mirror.AccountStanding(ctx, id.uid)
+	if err != nil {
+		return ready, false, errors.Wrap(err, "cannot read the draws of the BillingAccount")
+	}
+	next, err := objects.NextVersion(e.next, now)
+	if err != nil {
+		return ready, false, err
+	}
+	if refusal := standing.CheckCredits(next); refusal != nil {
+		ready = v1alpha1.NotReady(v1alpha1.ReasonCreditBelowDrawn, notApplied+refusal.Error())
+	}
+	return ready, false, nil
+}
+
+// hasDrawn reports whether credit is drawn under the account's recorded uid. It asks the database
+// only if an annotation would change that uid.
+func (e *external) hasDrawn(ctx context.Context, a *v1alpha1.BillingAccount) (bool, error) {
+	uid := a.Status.RecordedUID
+	from := a.Annotations[v1alpha1.AnnotationRestoredFrom]
+	if uid == "" || from == "" || from == uid {
+		return false, nil
+	}
+	standing, _, err := e.mirror.AccountStanding(ctx, uid)
+	if err != nil {
+		return false, errors.Wrap(err, "cannot read the draws of the BillingAccount")
+	}
+	for key, amount := range standing.Drawn {
+		if key.AccountUID == uid && amount > 0 {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 func (e *external) records(ctx context.Context, a *v1alpha1.BillingAccount) ([]postgres.ObjectVersion, error) {
@@ -95,16 +148,14 @@ func (e *external) records(ctx context.Context, a *v1alpha1.BillingAccount) ([]p
 	return records, nil
 }
 
+const notApplied = "the spec is not applied: "
+
 func readiness(a *v1alpha1.BillingAccount, id identity) metav1.Condition {
-	const notApplied = "the spec is not applied: "
 	if err := objects.ValidateAccount(a); err != nil {
 		return v1alpha1.NotReady(v1alpha1.ReasonInvalidSpec, notApplied+err.Error())
 	}
 	if id.doubt != "" {
 		return v1alpha1.NotReady(v1alpha1.ReasonRestoreUnconfirmed, notApplied+id.doubt)
-	}
-	if err := objects.CheckDrawnCredits(a.Spec.Credits, a.Status.Credits); err != nil {
-		return v1alpha1.NotReady(v1alpha1.ReasonCreditBelowDrawn, notApplied+err.Error())
 	}
 	if id.uid != string(a.UID) {
 		return v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, "the account was restored and continues under the uid "+id.uid)

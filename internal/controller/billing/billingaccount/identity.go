@@ -19,8 +19,9 @@ type identity struct {
 }
 
 // identify compares an account with the records of its name, oldest first. It is idempotent:
-// the result is the same after it has been written to the status and the database.
-func identify(a *v1alpha1.BillingAccount, records []postgres.ObjectVersion) identity {
+// the result is the same after it has been written to the status and the database. hasDrawn
+// means that credit is drawn under the uid in the status.
+func identify(a *v1alpha1.BillingAccount, records []postgres.ObjectVersion, hasDrawn bool) identity {
 	own := string(a.UID)
 	recorded := func(uid string) bool {
 		return slices.ContainsFunc(records, func(r postgres.ObjectVersion) bool { return r.UID == uid })
@@ -39,7 +40,7 @@ func identify(a *v1alpha1.BillingAccount, records []postgres.ObjectVersion) iden
 	case from == "", from == id.uid:
 	case !recorded(from):
 		id.warnings = append(id.warnings, warning.RestoreIgnored(v1alpha1.AnnotationRestoredFrom, from, "it is not the uid of an earlier account of this name"))
-	case id.uid == a.Status.RecordedUID && objects.CheckDrawnCredits(nil, a.Status.Credits) != nil:
+	case id.uid == a.Status.RecordedUID && hasDrawn:
 		id.warnings = append(id.warnings, warning.RestoreIgnored(v1alpha1.AnnotationRestoredFrom, from, "credits are already drawn under the uid "+id.uid))
 	default:
 		id.uid = from

@@ -25,10 +25,10 @@ func TestIdentify(t *testing.T) {
 	type records = []postgres.ObjectVersion
 	lost, deleted := records{record("old", 0)}, records{record("old", 1)}
 	for name, tc := range map[string]struct {
-		records                       records
-		status, from, replaces, drawn string
-		velero                        bool
-		want                          string // The uid or "doubt", and the reasons of warnings.
+		records                records
+		status, from, replaces string
+		velero, drawn          bool
+		want                   string // The uid or "doubt", and the reasons of warnings.
 	}{
 		"First":                  {want: "new"},
 		"EmptyDatabase":          {status: "old", velero: true, want: "new"},
@@ -43,19 +43,19 @@ func TestIdentify(t *testing.T) {
 		"VeleroReopenedRecord":   {records: records{record("old", 0), record("interim", 2)}, velero: true, want: "old"},
 		"Annotation":             {records: lost, from: "old", want: "old"},
 		"UnknownAnnotation":      {records: lost, from: "typo", want: "doubt RestoreIgnored"},
-		"LateAnnotation":         {records: records{record("old", 1), record("new", 0)}, status: "new", from: "old", drawn: "0.00", want: "old"},
-		"AnnotationAfterADraw":   {records: records{record("old", 1), record("new", 0)}, status: "new", from: "old", drawn: "5", want: "new RestoreIgnored CreditGrantedAgain"},
+		"LateAnnotation":         {records: records{record("old", 1), record("new", 0)}, status: "new", from: "old", want: "old"},
+		"AnnotationAfterADraw":   {records: records{record("old", 1), record("new", 0)}, status: "new", from: "old", drawn: true, want: "new RestoreIgnored CreditGrantedAgain"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := &v1alpha1.BillingAccount{
 				ObjectMeta: metav1.ObjectMeta{UID: "new", Annotations: map[string]string{v1alpha1.AnnotationRestoredFrom: tc.from, v1alpha1.AnnotationNotRestoredFrom: tc.replaces}},
 				Spec:       v1alpha1.BillingAccountSpec{Credits: []v1alpha1.Credit{{ID: "starter"}}},
-				Status:     v1alpha1.BillingAccountStatus{RecordedUID: tc.status, Credits: []v1alpha1.CreditBalance{{ID: "starter", Drawn: tc.drawn}}},
+				Status:     v1alpha1.BillingAccountStatus{RecordedUID: tc.status},
 			}
 			if tc.velero {
 				a.Labels = map[string]string{"velero.io/restore-name": "nightly"}
 			}
-			id := identify(a, tc.records)
+			id := identify(a, tc.records, tc.drawn)
 			got := []string{id.uid}
 			if id.doubt != "" {
 				got[0] += "doubt"
@@ -67,7 +67,7 @@ func TestIdentify(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 			a.Status.RecordedUID = id.uid
-			if again := identify(a, tc.records); again.uid != id.uid {
+			if again := identify(a, tc.records, tc.drawn); again.uid != id.uid {
 				t.Errorf("with its status the account has the uid %q, want %q", again.uid, id.uid)
 			}
 		})

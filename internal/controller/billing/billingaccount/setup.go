@@ -48,7 +48,7 @@ func Setup(mgr ctrl.Manager, o reconciler.Options, m *mirror.Mirror, clockOffset
 		Complete(reconciler.NewReconciler[*v1alpha1.BillingAccount](mgr, o, kind, c.statuses, c))
 }
 
-// evidenceChanged matches the status updates of a backup tool or charge run that the checks depend on.
+// evidenceChanged matches the status updates of a backup tool or charge run after which a check can have another result.
 func evidenceChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*v1alpha1.BillingAccount)

@@ -6,7 +6,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -33,6 +35,25 @@ func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []OpenMember {
 		}
 	}
 	return members
+}
+
+// AccountStanding returns the result of [store.Snapshot.Standing], and the time on the billing
+// clock. It does not load the cache, so a replica that is not the leader can call it.
+func (m *Mirror) AccountStanding(ctx context.Context, uid string) (standing contract.Standing, now time.Time, _ error) {
+	if m == nil {
+		return standing, now, nil
+	}
+	now = m.clock.Now()
+	pool, err := m.source.Pool()
+	if err != nil {
+		return standing, now, err
+	}
+	db := store.Store{Pool: pool, ClusterID: m.clusterID}
+	err = db.Read(ctx, store.Scope{}, func(s *store.Snapshot) (err error) {
+		standing, err = s.Standing(ctx, uid, now)
+		return err
+	})
+	return standing, now, err
 }
 
 // AccountsNamed runs [postgres.AccountsNamed].

@@ -129,7 +129,7 @@ func (g *Grouping) add(e Entry, forecast bool) error {
 // source returns the parts of an entry's source that the keys select.
 func (g *Grouping) source(e Entry) meter.Name {
 	source := meter.Name(e.Meter)
-	if source == "" && e.Kind != "" && e.Version.wholeAccount() {
+	if source == "" && e.Kind != "" {
 		source = meter.Name("(" + e.Kind + ")")
 	}
 	switch {

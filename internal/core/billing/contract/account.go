@@ -1,6 +1,7 @@
-// Package contract holds the rules of monthly terms and BillingAccounts: which account a
-// Subscription belongs to, which terms a re-rating replaces, what a month's quantity weighs,
-// which discount and minimum apply, and how prepaid credits are drawn and what is left of them.
+// Package contract holds the rules of monthly terms and BillingAccounts: which version of an
+// account a month has, which account a Subscription belongs to, which terms a re-rating replaces,
+// what a month's quantity weighs, which discount and minimum apply, and how prepaid credits are
+// drawn and what is left of them.
 // Its types decode the JSON of the API's specs.
 package contract
 
@@ -25,6 +26,10 @@ type Account struct {
 
 	CreatedAt time.Time `json:"createdAt"`
 	DeletedAt time.Time `json:"deletedAt,omitzero"`
+
+	// CreatedLater means that the account did not exist in the month that is settled. It then
+	// does not pool the monthly terms of its namespaces. Records of earlier releases lack it.
+	CreatedLater bool `json:"createdLater,omitempty"`
 
 	Selector  Selector          `json:"namespaceSelector"`
 	BillTo    *statement.BillTo `json:"billTo,omitempty"`

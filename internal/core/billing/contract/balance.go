@@ -12,21 +12,11 @@ import (
 // Balances hold an amount for each prepaid credit.
 type Balances map[CreditKey]money.Micros
 
-// Remaining returns what is left of each of the accounts' credits after what was drawn. It is
-// negative if a credit was lowered below that. The only error is [money.ErrOverflow].
-func Remaining(accounts []Account, drawn Balances) (Balances, error) {
-	left := Balances{}
-	for _, a := range accounts {
-		for _, c := range a.Credits {
-			granted, err := c.Micros()
-			if err != nil {
-				return nil, err
-			}
-			key := c.Key(a.UID)
-			left[key] = granted - drawn[key]
-		}
+// Add adds other balances to b.
+func (b Balances) Add(other Balances) {
+	for key, amount := range other {
+		b[key] += amount
 	}
-	return left, nil
 }
 
 // Unused returns what remains of the credit in a month after used was taken from it. That
@@ -44,16 +34,24 @@ func (c Credit) Unused(month bill.Month, used money.Micros) (left, expired money
 	return unused, 0, nil
 }
 
-// Allow returns the credit with what a month can use of it. booked is what the month has drawn
-// so far, and left what no month has drawn. A month that is settled again keeps what it has
-// drawn, and gets no more than it could have had at its close.
-func (c Credit) Allow(booked, left money.Micros) Credit {
-	available := booked + max(0, left)
-	if c.Limit == nil {
-		c.Limit = &available
+// Usage is what the months have drawn from a credit, as one of them sees it.
+type Usage struct {
+	Earlier money.Micros // By the months before it.
+	Own     money.Micros // By the month itself, as far as it is booked.
+	Fixed   money.Micros // By later months that cannot be settled again.
+}
+
+// Allow returns the credit with what a month can use of it: its amount in that month, less what
+// the earlier months drew. Later months yield to it unless their draws are fixed. The only error
+// is [money.ErrOverflow].
+func (c Credit) Allow(u Usage) (Credit, error) {
+	granted, err := c.Micros()
+	if err != nil {
+		return c, err
 	}
-	c.Available = max(booked, min(available, *c.Limit))
-	return c
+	left := granted - u.Earlier
+	c.Available = max(0, min(u.Own, left), left-u.Fixed)
+	return c, nil
 }
 
 // StatementBalances returns the credits that a statement of the account shows, by id: those

@@ -11,22 +11,22 @@ import (
 )
 
 func TestAllow(t *testing.T) {
+	credit := decode[Credit](t, `{"id": "launch", "amount": "150", "currency": "EUR"}`)
 	for name, tc := range map[string]struct {
-		reason       string
-		limit        *money.Micros
-		booked, left money.Micros
-		want         []money.Micros // Available and Limit.
+		reason string
+		usage  Usage
+		want   money.Micros
 	}{
-		"Open":        {"An open month can use all that is left.", nil, 0, 150, []money.Micros{150, 150}},
-		"Overdrawn":   {"A credit that was lowered pays nothing more.", nil, 0, -20, []money.Micros{0, 0}},
-		"Again":       {"A closed month keeps its draw and can use the rest.", new(money.Micros(150)), 100, 30, []money.Micros{130, 150}},
-		"Raised":      {"A later top-up does not pay a closed month.", new(money.Micros(150)), 100, 900, []money.Micros{150, 150}},
-		"Lowered":     {"A draw is not taken back.", new(money.Micros(150)), 100, -60, []money.Micros{100, 150}},
-		"BeyondLimit": {"Neither is one above the limit.", new(money.Micros(80)), 100, 50, []money.Micros{100, 80}},
+		"Unused":    {"The first month can use all of it.", Usage{}, 150e6},
+		"Rest":      {"A month gets what the earlier ones leave.", Usage{Earlier: 100e6}, 50e6},
+		"Overdrawn": {"A credit that was lowered pays nothing more.", Usage{Earlier: 170e6}, 0},
+		"Yields":    {"A month returns what an earlier one now needs.", Usage{Earlier: 140e6, Own: 50e6}, 10e6},
+		"Fixed":     {"What a dropped later month drew is gone.", Usage{Own: 100e6, Fixed: 30e6}, 120e6},
+		"ToppedUp":  {"A dropped month that drew on a top-up takes nothing back.", Usage{Own: 100e6, Fixed: 400e6}, 100e6},
 	} {
-		c := Credit{Limit: tc.limit}.Allow(tc.booked, tc.left)
-		if diff := cmp.Diff(tc.want, []money.Micros{c.Available, *c.Limit}); diff != "" {
-			t.Errorf("%s: %s -want, +got:\n%s", name, tc.reason, diff)
+		got, err := credit.Allow(tc.usage)
+		if err != nil || got.Available != tc.want {
+			t.Errorf("%s: got %d and error %v, want %d. %s", name, got.Available, err, tc.want, tc.reason)
 		}
 	}
 }
@@ -58,12 +58,6 @@ func TestBalancesOfAnAccount(t *testing.T) {
 		{"id": "dollars", "amount": "100", "currency": "USD"}]}`)
 	key := func(id, currency string) CreditKey { return CreditKey{AccountUID: "acme", ID: id, Currency: currency} }
 	drawn := Balances{key("used-up-now", "EUR"): 100e6, key("used-up-before", "EUR"): 120e6, key("ends", "EUR"): 30e6, key("dollars", "EUR"): 5e6}
-
-	left, err := Remaining([]Account{a}, drawn)
-	wantLeft := Balances{key("used-up-now", "EUR"): 0, key("used-up-before", "EUR"): -20e6, key("ends", "EUR"): 70e6, key("ended", "EUR"): 100e6, key("dollars", "USD"): 100e6}
-	if diff := cmp.Diff(wantLeft, left); err != nil || diff != "" {
-		t.Errorf("remaining: error %v; -want, +got:\n%s", err, diff)
-	}
 
 	s := &statement.Statement{Period: february, Currency: "EUR", Lines: []statement.Line{{LineKey: statement.LineKey{Kind: bill.KindPrepaid, TermID: "used-up-now"}}}}
 	shown, err := a.StatementBalances(s, drawn)

@@ -106,7 +106,8 @@ func TestAccounts(t *testing.T) {
 		"CreatedAfterMonth":  {Candidate{InMonth: tenant("reused")}, []string{"successor"}},
 	} {
 		var got []string
-		for _, a := range index.Accounts(tc.candidate, bill.MonthNamed("2027-02")) {
+		found, _ := index.Accounts(tc.candidate, bill.MonthNamed("2027-02"))
+		for _, a := range found {
 			got = append(got, a.UID)
 		}
 		if diff := cmp.Diff(tc.want, got); diff != "" {

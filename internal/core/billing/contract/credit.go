@@ -16,10 +16,8 @@ type Credit struct {
 	ID     string `json:"id"`
 	Meters Meters `json:"meters,omitempty"`
 
-	// Limit is what was left for a month at its close, and Available what was left for it
-	// when it was last settled. Both are set only in a [Record].
-	Limit     *money.Micros `json:"limitMicros,omitempty"`
-	Available money.Micros  `json:"availableMicros,omitempty"`
+	// Available is what was left for a month when it was last settled. It is set only in a [Record].
+	Available money.Micros `json:"availableMicros,omitempty"`
 }
 
 // A CreditKey identifies a credit across versions of its account.

@@ -1,8 +1,8 @@
 package contract
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
@@ -19,28 +19,51 @@ type Record struct {
 	// Namespaces identify those of the Subscriptions that share monthly terms without an account.
 	Namespaces map[string]string `json:"namespaces,omitempty"`
 
+	// Successors maps each Subscription that shares the monthly terms of an earlier one to the
+	// uid of the first. In the records of earlier releases, none does.
+	Successors map[string]string `json:"successors,omitempty"`
+
 	Reratings []string `json:"reratings"` // The ids of those in effect, oldest first.
+}
+
+// First returns the uid of the first Subscription in the line of successors that uid belongs to.
+func (r Record) First(uid string) string { return cmp.Or(r.Successors[uid], uid) }
+
+// CreatedLater returns the uids of the accounts that did not exist in the month.
+func (r Record) CreatedLater() map[string]bool {
+	uids := map[string]bool{}
+	for i := range r.Accounts {
+		if r.Accounts[i].CreatedLater {
+			uids[r.Accounts[i].UID] = true
+		}
+	}
+	return uids
 }
 
 // A Membership says which account each Subscription belongs to in one month. It decides a
 // Subscription's account when first asked, because a close must record, and can be blocked by,
 // only the Subscriptions that it bills.
 type Membership struct {
-	month     bill.Month
-	record    Record
-	closed    bool
-	parties   *Parties
-	index     Index
-	conflicts map[string][]*Account // By Subscription uid.
+	month   bill.Month
+	record  Record
+	closed  bool
+	parties *Parties
+	index   Index
+
+	// These are by Subscription uid.
+	conflicts     map[string][]*Account
+	labelledLater map[string]bool
+
+	createdLater map[string]bool // By account uid.
 }
 
 // departedYears is how long after its deletion an account is considered for a month. It can
 // still have Subscriptions whose closing fee is due.
 const departedYears = 3
 
-// OpenMembership returns that of an open month, on the accounts' current terms.
-func OpenMembership(month bill.Month, accounts []Account, parties *Parties) *Membership {
-	return newMembership(month, Record{Accounts: accountsDuring(month, accounts)}, parties)
+// OpenMembership returns that of an open month, on the terms that the accounts had in it.
+func OpenMembership(month bill.Month, accounts []History, parties *Parties) *Membership {
+	return newMembership(month, Record{Accounts: accountsDuring(month, accounts), Successors: parties.successors(month)}, parties)
 }
 
 // RecordedMembership returns that of a closed month, on the terms that a close recorded.
@@ -52,16 +75,17 @@ func RecordedMembership(month bill.Month, record Record, parties *Parties) *Memb
 
 // SkippedMembership returns that of a month that the close of a later one has closed. Nothing
 // was due then, so no minimum applies.
-func SkippedMembership(month bill.Month, accounts []Account, parties *Parties) *Membership {
-	record := Record{Accounts: WithoutMinimums(accountsDuring(month, accounts))}
+func SkippedMembership(month bill.Month, accounts []History, parties *Parties) *Membership {
+	record := Record{Accounts: WithoutMinimums(accountsDuring(month, accounts)), Successors: parties.successors(month)}
 	return RecordedMembership(month, record, parties)
 }
 
-func accountsDuring(month bill.Month, accounts []Account) (during []Account) {
-	for i := range accounts {
-		a := &accounts[i]
-		if a.DeletedAt.IsZero() || a.DeletedAt.AddDate(departedYears, 0, 0).After(month.Start()) {
-			during = append(during, a.During(month))
+func accountsDuring(month bill.Month, accounts []History) (during []Account) {
+	for _, h := range accounts {
+		deleted := h.Newest().DeletedAt
+		if deleted.IsZero() || deleted.AddDate(departedYears, 0, 0).After(month.Start()) {
+			in := h.In(month)
+			during = append(during, in.During(month))
 		}
 	}
 	return during
@@ -72,7 +96,10 @@ func newMembership(month bill.Month, record Record, parties *Parties) *Membershi
 	if record.Members == nil {
 		record.Members = map[string]string{}
 	}
-	return &Membership{month: month, record: record, parties: parties, index: NewIndex(record.Accounts), conflicts: map[string][]*Account{}}
+	return &Membership{
+		month: month, record: record, parties: parties, index: NewIndex(record.Accounts),
+		conflicts: map[string][]*Account{}, labelledLater: map[string]bool{}, createdLater: record.CreatedLater(),
+	}
 }
 
 // Record returns the month's accounts and members. It shares Members with m, so that the
@@ -88,7 +115,12 @@ func (m *Membership) AccountOf(uid string) string {
 	if decided || p == nil || len(m.record.Accounts) == 0 {
 		return account
 	}
-	found := m.index.Accounts(m.parties.candidate(p, m.month), m.month)
+	found, labelledLater := m.index.Accounts(m.parties.candidate(p, m.month), m.month)
+	if labelledLater && m.closed { // No close would check what the label changes.
+		found = nil
+	} else if labelledLater {
+		m.labelledLater[uid] = true
+	}
 	if len(found) > 0 {
 		account = found[0].UID
 	}
@@ -142,13 +174,30 @@ func (m *Membership) UnderContract(selected bill.Selection) []string {
 	return uids
 }
 
+// Outdated returns the sorted names of the accounts whose newest version has other terms for the
+// month than it is settled on. It leaves out those that the month does not bill.
+func (m *Membership) Outdated(accounts []History) (names []string) {
+	hasMembers := map[string]bool{}
+	for _, account := range m.record.Members {
+		hasMembers[account] = true
+	}
+	for _, h := range accounts {
+		in := h.In(m.month)
+		if (hasMembers[in.UID] || in.ExistedAtEndOf(m.month)) && h.Outdated(m.month) {
+			names = append(names, in.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // Conflicts returns, by namespace, the sorted names of the accounts that compete in any of the
 // months for a Subscription whose account was asked for.
 func Conflicts(months ...*Membership) map[string][]string {
 	conflicts := map[string][]string{}
 	for _, m := range months {
 		for uid, accounts := range m.conflicts {
-			namespace, _, _ := strings.Cut(m.parties.byUID[uid].namespace, "/")
+			namespace := m.parties.byUID[uid].namespaceName()
 			for _, a := range accounts {
 				conflicts[namespace] = append(conflicts[namespace], a.Name)
 			}

@@ -25,6 +25,13 @@ func accountFor(name, customer string) Account {
 	}
 }
 
+func unedited(accounts ...Account) (all []History) {
+	for _, a := range accounts {
+		all = append(all, History{{Account: a}})
+	}
+	return all
+}
+
 // version returns a Subscription of the Offering plans/web. An empty customer leaves out the labels.
 func version(uid, namespace string, from time.Time, customer string) PartyVersion {
 	v := PartyVersion{UID: uid, Namespace: namespace, NamespaceUID: "1", Offering: "plans/web", OfferingUID: "web", ValidFrom: from}
@@ -73,7 +80,7 @@ func TestAccountOf(t *testing.T) {
 			"bolt",
 		},
 	} {
-		if got := OpenMembership(january, accounts, partiesOf(tc.versions...)).AccountOf("s"); got != tc.want {
+		if got := OpenMembership(january, unedited(accounts...), partiesOf(tc.versions...)).AccountOf("s"); got != tc.want {
 			t.Errorf("%s: got %q, want %q. %s", name, got, tc.want, tc.reason)
 		}
 	}
@@ -81,7 +88,7 @@ func TestAccountOf(t *testing.T) {
 
 func TestARecordHasOnlyTheSubscriptionsAskedFor(t *testing.T) {
 	parties := partiesOf(version("s", "n", day(january, 1), "a"), version("free", "o", day(january, 1), "c"), version("unused", "p", day(january, 1), "a"))
-	m := OpenMembership(january, []Account{accountFor("acme", "a")}, parties)
+	m := OpenMembership(january, unedited(accountFor("acme", "a")), parties)
 	record := m.Record()
 	m.AccountOf("s")
 	m.AccountOf("free")
@@ -104,7 +111,7 @@ func TestAddressee(t *testing.T) {
 		"NotRecorded": {"No close would record a decision about January.", map[string]string{}, "bolt"},
 	} {
 		concerned := RecordedMembership(january, Record{Accounts: accounts, Members: tc.members}, parties)
-		if got := OpenMembership(february, accounts, parties).Addressee("s", concerned); got != tc.want {
+		if got := OpenMembership(february, unedited(accounts...), parties).Addressee("s", concerned); got != tc.want {
 			t.Errorf("%s: got %q, want %q. %s", name, got, tc.want, tc.reason)
 		}
 	}
@@ -116,7 +123,7 @@ func TestConflicts(t *testing.T) {
 	accounts := []Account{accountFor("acme", "a"), older}
 	parties := partiesOf(version("s", "shop", day(january, 1), "a"), version("unbilled", "lab", day(january, 1), "a"))
 
-	open := OpenMembership(january, accounts, parties)
+	open := OpenMembership(january, unedited(accounts...), parties)
 	if got := open.AccountOf("s"); got != "old" {
 		t.Errorf("got account %q, want the older one", got)
 	}
@@ -141,9 +148,9 @@ func TestUnderContractAndNeighbors(t *testing.T) {
 		return uids
 	}
 	got := map[string][]string{
-		"with a discount": sorted(OpenMembership(january, accounts, parties).UnderContract(nil)),
-		"selected":        OpenMembership(january, accounts, parties).UnderContract(bill.Select([]string{"a2", "b"})),
-		"after it":        OpenMembership(february, accounts, parties).UnderContract(nil),
+		"with a discount": sorted(OpenMembership(january, unedited(accounts...), parties).UnderContract(nil)),
+		"selected":        OpenMembership(january, unedited(accounts...), parties).UnderContract(bill.Select([]string{"a2", "b"})),
+		"after it":        OpenMembership(february, unedited(accounts...), parties).UnderContract(nil),
 		"neighbors":       sorted(parties.Neighbors([]string{"a1"})),
 		"of none":         parties.Neighbors([]string{}),
 		"of all":          parties.Neighbors(nil),
@@ -163,13 +170,13 @@ func TestWhichMonthsHaveAMinimum(t *testing.T) {
 	accounts := []Account{a, a}
 	december := bill.MonthNamed("2027-12")
 
-	got := [][]bill.Month{MinimumMonths(accounts, 0, december), MinimumMonths(accounts, february, february.Next())}
+	got := [][]bill.Month{MinimumMonths(unedited(accounts...), 0, december), MinimumMonths(unedited(accounts...), february, february.Next())}
 	want := [][]bill.Month{{january, february, bill.MonthNamed("2027-03")}, {february}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 
-	open := OpenMembership(february, accounts, &Parties{}).Record()
+	open := OpenMembership(february, unedited(accounts...), &Parties{}).Record()
 	for name, tc := range map[string]struct {
 		record Record
 		want   bool
@@ -177,7 +184,7 @@ func TestWhichMonthsHaveAMinimum(t *testing.T) {
 		"Future":      {open.At(day(january, 31)), false},
 		"Begun":       {open.At(day(february, 1)), true},
 		"UnknownTime": {open.At(time.Time{}), true},
-		"Skipped":     {SkippedMembership(february, accounts, &Parties{}).Record(), false},
+		"Skipped":     {SkippedMembership(february, unedited(accounts...), &Parties{}).Record(), false},
 	} {
 		if got := tc.record.Accounts[0].Minimum != nil; got != tc.want {
 			t.Errorf("%s: has a minimum: %t, want %t", name, got, tc.want)

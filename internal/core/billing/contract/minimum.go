@@ -20,14 +20,17 @@ func (a *Account) OwesMinimum(month bill.Month) bool {
 
 // MinimumMonths returns the months from first to before end, oldest first, in which an account
 // owes its minimum even without charges. A zero first sets no limit.
-func MinimumMonths(accounts []Account, first, end bill.Month) (months []bill.Month) {
-	for i := range accounts {
-		a := &accounts[i]
-		if a.Minimum == nil {
+func MinimumMonths(accounts []History, first, end bill.Month) (months []bill.Month) {
+	for _, h := range accounts {
+		if !slices.ContainsFunc(h, func(v Version) bool { return v.Minimum != nil }) {
 			continue
 		}
-		for month := max(first, bill.MonthOf(a.CreatedAt)); month < end && a.ExistedAtEndOf(month); month = month.Next() {
-			if a.OwesMinimum(month) {
+		for month := max(first, bill.MonthOf(h.createdAt())); month < end; month = month.Next() {
+			in := h.In(month)
+			if !in.ExistedAtEndOf(month) {
+				break
+			}
+			if in.OwesMinimum(month) {
 				months = append(months, month)
 			}
 		}

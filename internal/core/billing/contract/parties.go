@@ -2,6 +2,8 @@ package contract
 
 import (
 	"cmp"
+	"maps"
+	"strings"
 	"time"
 	"unique"
 
@@ -10,14 +12,15 @@ import (
 
 // Parties are the Subscriptions as contracts see them. The zero value has none.
 type Parties struct {
-	byUID        map[string]*party
-	latestLabels map[string]map[string]string // By party.namespace.
+	byUID  map[string]*party
+	labels map[string][]datedLabels // By party.namespace, oldest first.
 }
 
 type party struct {
 	namespace     string // NAME/UID, the form that a Record stores.
 	offering      string // NAMESPACE/NAME.
 	offeringUID   string
+	activatedAt   time.Time
 	deactivatedAt time.Time
 	labels        []datedLabels // Of its namespace, oldest first.
 }
@@ -33,6 +36,7 @@ type PartyVersion struct {
 	Namespace, NamespaceUID string
 	Offering, OfferingUID   string // The name is NAMESPACE/NAME. The uid is empty if it is unknown.
 	ValidFrom               time.Time
+	ActivatedAt             time.Time
 	DeactivatedAt           time.Time
 
 	// Labels are those of the namespace. They are empty if a collector recorded the version,
@@ -44,7 +48,7 @@ type PartyVersion struct {
 func (ps *Parties) Add(v PartyVersion) {
 	if ps.byUID == nil {
 		ps.byUID = map[string]*party{}
-		ps.latestLabels = map[string]map[string]string{}
+		ps.labels = map[string][]datedLabels{}
 	}
 	p := ps.byUID[v.UID]
 	if p == nil {
@@ -53,11 +57,35 @@ func (ps *Parties) Add(v PartyVersion) {
 	}
 	p.offering = intern(v.Offering)
 	p.offeringUID = intern(cmp.Or(v.OfferingUID, p.offeringUID))
+	p.activatedAt = v.ActivatedAt
 	p.deactivatedAt = v.DeactivatedAt
 	if len(v.Labels) > 0 {
-		p.labels = append(p.labels, datedLabels{from: v.ValidFrom, labels: v.Labels})
-		ps.latestLabels[p.namespace] = v.Labels
+		dated := datedLabels{from: v.ValidFrom, labels: v.Labels}
+		p.labels = appendChanged(p.labels, dated)
+		ps.labels[p.namespace] = appendChanged(ps.labels[p.namespace], dated)
 	}
+}
+
+func appendChanged(all []datedLabels, next datedLabels) []datedLabels {
+	if len(all) > 0 && maps.Equal(all[len(all)-1].labels, next.labels) {
+		return all
+	}
+	return append(all, next)
+}
+
+// labelsBefore returns the last labels that were recorded before a time, or nil.
+func labelsBefore(all []datedLabels, end time.Time) (labels map[string]string) {
+	for _, l := range all {
+		if l.from.Before(end) {
+			labels = l.labels
+		}
+	}
+	return labels
+}
+
+func (p *party) namespaceName() string {
+	name, _, _ := strings.Cut(p.namespace, "/")
+	return name
 }
 
 // intern returns a copy of s that equal strings share.
@@ -86,12 +114,10 @@ func (ps *Parties) Neighbors(uids []string) []string {
 
 // candidate returns what decides the account of a Subscription in a month.
 func (ps *Parties) candidate(p *party, month bill.Month) Candidate {
-	c := Candidate{Latest: ps.latestLabels[p.namespace], DeactivatedAt: p.deactivatedAt}
-	end := month.End()
-	for _, l := range p.labels {
-		if l.from.Before(end) {
-			c.InMonth = l.labels
-		}
+	ofNamespace := ps.labels[p.namespace]
+	c := Candidate{InMonth: labelsBefore(p.labels, month.End()), AtEnd: labelsBefore(ofNamespace, month.End()), DeactivatedAt: p.deactivatedAt}
+	if len(ofNamespace) > 0 {
+		c.Latest = ofNamespace[len(ofNamespace)-1].labels
 	}
 	return c
 }

@@ -48,7 +48,8 @@ func (r Requirement) met(labels map[string]string) bool {
 
 // A Candidate is a Subscription whose account is to be found. Nil labels are unknown.
 type Candidate struct {
-	InMonth       map[string]string // Its namespace's labels as last recorded in the month.
+	InMonth       map[string]string // Its namespace's labels as last recorded with it in the month.
+	AtEnd         map[string]string // The same with any Subscription. They differ if this one ended earlier.
 	Latest        map[string]string // The same as they are now.
 	DeactivatedAt time.Time
 }
@@ -98,30 +99,50 @@ func (x Index) selecting(labels map[string]string) []*Account {
 	return found
 }
 
-// Accounts returns the accounts that a Subscription belongs to in a month, oldest first.
-// More than one is a conflict. They are the first that exist of:
+// Accounts returns the accounts that a Subscription belongs to in a month, oldest first. More
+// than one is a conflict. labelledLater means that they select it only by a label that the
+// namespace is known not to have had in the month.
+func (x Index) Accounts(c Candidate, month bill.Month) (found []*Account, labelledLater bool) {
+	for _, labels := range []map[string]string{c.InMonth, c.AtEnd} {
+		if found := x.entitled(labels, c.DeactivatedAt, month); len(found) > 0 {
+			return found, false
+		}
+	}
+	found = x.entitled(c.Latest, c.DeactivatedAt, month)
+	return found, len(found) > 0 && c.AtEnd != nil
+}
+
+// entitled returns the first that exist of these accounts that select the labels:
 //
-//  1. those that select the month's labels and were created before the month or the Subscription ended;
-//  2. the newest deleted one that selects them and lasted until the month or the Subscription ended;
-//  3. the others that select them;
-//  4. those that select the latest labels.
-func (x Index) Accounts(c Candidate, month bill.Month) []*Account {
-	ended := !c.DeactivatedAt.IsZero()
+//  1. those that lasted until the month ended, and were created before it or the Subscription did;
+//  2. those that lasted until the Subscription ended;
+//  3. those that were created later.
+//
+// Of these, a deleted account counts only if all are deleted and it is the newest. Deleting a
+// duplicate thus resolves a conflict.
+func (x Index) entitled(labels map[string]string, deactivatedAt time.Time, month bill.Month) []*Account {
+	ended := !deactivatedAt.IsZero()
 	var current, departed, later []*Account
-	for _, a := range x.selecting(c.InMonth) {
-		switch before := !ended || a.CreatedAt.Before(c.DeactivatedAt); {
-		case a.DeletedAt.IsZero() && before && a.CreatedAt.Before(month.End()):
+	for _, a := range x.selecting(labels) {
+		before := !ended || a.CreatedAt.Before(deactivatedAt)
+		switch {
+		case before && a.ExistedAtEndOf(month):
 			current = append(current, a)
-		case a.DeletedAt.IsZero():
+		case a.DeletedAt.IsZero(), a.ExistedAtEndOf(month):
 			later = append(later, a)
-		case a.ExistedAtEndOf(month), ended && before && c.DeactivatedAt.Before(a.DeletedAt.Add(offboarding)):
-			departed = []*Account{a}
+		case ended && before && deactivatedAt.Before(a.DeletedAt.Add(offboarding)):
+			departed = append(departed, a)
 		}
 	}
 	for _, found := range [][]*Account{current, departed, later} {
-		if len(found) > 0 {
-			return found
+		if len(found) == 0 {
+			continue
 		}
+		newest := found[len(found)-1]
+		if live := slices.DeleteFunc(found, func(a *Account) bool { return !a.DeletedAt.IsZero() }); len(live) > 0 {
+			return live
+		}
+		return []*Account{newest}
 	}
-	return slices.DeleteFunc(x.selecting(c.Latest), func(a *Account) bool { return !a.DeletedAt.IsZero() })
+	return nil
 }

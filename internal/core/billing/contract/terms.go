@@ -97,9 +97,13 @@ type Terms struct {
 
 // A replacement is the part of a re-rating that concerns monthly terms.
 type replacement struct {
-	layer   *rerating.Layer
-	terms   replacedTerms
-	sharers map[sharers]bool // Those of which the layer covers a Subscription.
+	layer *rerating.Layer
+	terms replacedTerms
+
+	// These hold the groups of which the layer covers a Subscription. A line of successors has
+	// the uid of its first.
+	sharers map[sharers]bool
+	lines   map[string]bool
 }
 
 // sharers identifies the Subscriptions whose quantities terms for a whole account add up.
@@ -131,9 +135,10 @@ func (t Terms) WithProposal(layer *rerating.Layer) Terms {
 }
 
 func (t Terms) replaced(layer *rerating.Layer, terms replacedTerms) Terms {
-	r := replacement{layer: layer, terms: terms, sharers: map[sharers]bool{}}
+	r := replacement{layer: layer, terms: terms, sharers: map[sharers]bool{}, lines: map[string]bool{}}
 	for uid := range layer.Covered {
 		r.sharers[t.sharersOf(uid)] = true
+		r.lines[t.membership.record.First(uid)] = true
 	}
 	t.replacements = append(slices.Clip(t.replacements), r)
 	return t
@@ -145,7 +150,11 @@ func (t Terms) sharersOf(uid string) sharers {
 	if p == nil {
 		p = &party{}
 	}
-	return sharers{offering: p.offering, owner: cmp.Or(record.Members[uid], record.Namespaces[uid], p.namespace)}
+	account := record.Members[uid]
+	if t.membership.createdLater[account] {
+		account = ""
+	}
+	return sharers{offering: p.offering, owner: cmp.Or(account, record.Namespaces[uid], p.namespace)}
 }
 
 // Of returns the terms of a Subscription for a source.
@@ -163,13 +172,14 @@ func (t Terms) Of(uid string, source meter.Name) Applied {
 		Namespace: cmp.Or(t.membership.record.Namespaces[uid], p.namespace),
 	}
 	for i := range t.replacements {
-		applied.Monthly = t.replacements[i].replace(applied.Monthly, uid, source, t.sharersOf(uid))
+		applied.Monthly = t.replacements[i].replace(applied.Monthly, t.membership.record.First(uid), source, t.sharersOf(uid))
 	}
 	return applied
 }
 
-// replace returns the terms that the re-rating sets, or else the earlier ones.
-func (r *replacement) replace(earlier *Monthly, uid string, source meter.Name, group sharers) *Monthly {
+// replace returns the terms that the re-rating sets, or else the earlier ones. first is the
+// result of [Record.First].
+func (r *replacement) replace(earlier *Monthly, first string, source meter.Name, group sharers) *Monthly {
 	terms, listed := r.terms[group.offering]
 	if !listed {
 		return earlier
@@ -181,8 +191,7 @@ func (r *replacement) replace(earlier *Monthly, uid string, source meter.Name, g
 	if later == nil && !r.layer.Complete {
 		return earlier
 	}
-	_, covered := r.layer.Covered[uid]
-	if covered || r.layer.Covered == nil {
+	if r.lines[first] || r.layer.Covered == nil {
 		return later
 	}
 	// Terms of a whole account change for all of its Subscriptions if the layer covers one.

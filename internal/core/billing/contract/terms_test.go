@@ -65,7 +65,7 @@ func TestReplacedTerms(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := OpenMembership(january, []Account{accountFor("acme", "a")}, parties)
+		m := OpenMembership(january, unedited(accountFor("acme", "a")), parties)
 		for _, uid := range uids {
 			m.AccountOf(uid)
 		}

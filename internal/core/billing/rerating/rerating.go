@@ -7,6 +7,7 @@ package rerating
 
 import (
 	"iter"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -89,6 +90,17 @@ func (l *Layer) Sets(source meter.Name, offering string, stored charge.Terms, ea
 	return differs(stored, &stored.ShareIdle) || slices.ContainsFunc(earlier, func(e entry) bool {
 		before, replaced := e.Offerings[offering]
 		return replaced && e.has(source) && differs(before.Terms, before.ShareIdle)
+	})
+}
+
+// ChangesTerms reports whether the layer gives a meter of an Offering other terms than the stored ones.
+func (l *Layer) ChangesTerms(offering string, stored charge.Terms) bool {
+	o, replaced := l.Offerings[offering]
+	if !replaced {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(stored.Meters, stored.Custom, o.Terms.Meters, o.Terms.Custom), func(m charge.Meter) bool {
+		return l.replaces(o, m.Name) && !reflect.DeepEqual(meterOf(stored, m.Name), meterOf(o.Terms, m.Name))
 	})
 }
 
@@ -180,6 +192,31 @@ func (s Stack) at(hour time.Time, source meter.Name) iter.Seq[*Layer] {
 // repriced every hour that it covers.
 func (s Stack) Exact(hour time.Time) bool {
 	return slices.ContainsFunc(s, func(e entry) bool { return !e.Complete && len(e.Meters) > 0 && e.covers(hour) })
+}
+
+// Restates reports whether the newest layer already sets all that l does for a Subscription.
+func (s Stack) Restates(l *Layer, uid string) bool {
+	if len(s) == 0 {
+		return false
+	}
+	last := s[len(s)-1]
+	sameRates := repeatsRates(l.Book, last.Book) && reflect.DeepEqual(last.Later, l.Later)
+	sameTerms := maps.EqualFunc(last.Offerings, l.Offerings, func(a, b Offering) bool { return reflect.DeepEqual(a, b) })
+	covers := !last.From.After(l.From) && !last.End.Before(l.Covered[uid].End) && (len(last.Named) == 0 || slices.Equal(last.Named, l.Named))
+	return sameRates && sameTerms && covers
+}
+
+// repeatsRates reports whether earlier has every rate of book. Either may be nil.
+func repeatsRates(book, earlier *charge.PriceBook) bool {
+	if book == nil || earlier == nil {
+		return book == nil
+	}
+	for name := range book.Rates {
+		if RateOf(*book, name) != RateOf(*earlier, name) {
+			return false
+		}
+	}
+	return len(book.Custom) == 0 || book.Currency == earlier.Currency && reflect.DeepEqual(book.Custom, earlier.Custom)
 }
 
 // Newest returns the last layer that covers any hour of a source, or nil.

@@ -85,12 +85,8 @@ func (s *settling) drawCredits() (due []Line, _ error) {
 	accounts := slices.Clone(s.contract.Accounts)
 	for i := range accounts {
 		a := &accounts[i]
-		if s.contract.Balances != nil {
-			a.Credits = slices.Clone(a.Credits)
-			for j, c := range a.Credits {
-				key := c.Key(a.UID)
-				a.Credits[j] = c.Allow(booked[key], s.contract.Balances[key]-s.drawn[key])
-			}
+		if err := s.allowCredits(a, booked); err != nil {
+			return nil, err
 		}
 		lines, err := s.draw(a)
 		if err != nil {
@@ -106,6 +102,23 @@ func (s *settling) drawCredits() (due []Line, _ error) {
 		s.drawn[key] += amount
 	}
 	return due, nil
+}
+
+// allowCredits replaces the account's credits with copies that have what is available to the month.
+func (s *settling) allowCredits(a *contract.Account, booked contract.Balances) (err error) {
+	others := s.contract.Credits
+	if others == nil {
+		return nil
+	}
+	a.Credits = slices.Clone(a.Credits)
+	for i, c := range a.Credits {
+		key := c.Key(a.UID)
+		usage := contract.Usage{Earlier: others.Earlier[key] + s.drawn[key], Own: booked[key], Fixed: others.Fixed[key]}
+		if a.Credits[i], err = c.Allow(usage); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // draw returns the draws of one account. A credit pays only amounts in its currency.
@@ -161,13 +174,22 @@ func Draws(lines []Line) contract.Balances {
 }
 
 // LimitDraws returns the lines that a re-rating of a closed month books, with each new draw
-// limited to what the month still owes in unbooked. The difference that the re-rating makes can
+// limited to what its month still owes in unbooked. The difference that the re-rating makes can
 // exceed that while other changes of the month await the next close, and would overdraw the credit.
 func LimitDraws(difference, unbooked []Line) (limited []Line) {
-	due := Draws(unbooked)
+	type monthlyDraw struct {
+		month  bill.Month
+		credit contract.CreditKey
+	}
+	due := map[monthlyDraw]money.Micros{}
+	for _, l := range unbooked {
+		if l.Kind == bill.KindPrepaid {
+			due[monthlyDraw{l.Period, l.Credit()}] -= l.Amount
+		}
+	}
 	for _, l := range difference {
 		if l.Kind == bill.KindPrepaid && l.Amount < 0 {
-			draw := min(-l.Amount, due[l.Credit()])
+			draw := min(-l.Amount, due[monthlyDraw{l.Period, l.Credit()}])
 			l.Amount = -max(0, draw)
 		}
 		if l.Amount != 0 {

@@ -24,6 +24,10 @@ type Line struct {
 	Currency     string
 	Amount       money.Micros
 
+	// Late is the part of Amount that follows from late charges. Like them, it counts in Period on
+	// a bill, whichever statement carries the line. Only [MarkLate] sets it.
+	Late money.Micros
+
 	// Quantity is that of a charge, or what a re-rating adds to it. Only monthly terms need it.
 	Quantity decimal.Decimal
 
@@ -69,17 +73,10 @@ func Difference(after, before []Line) ([]Line, error) {
 	for i := range before {
 		all[len(after)+i] = before[i].negated()
 	}
-	compare := func(a, b Line) int {
-		if order := cmp.Or(cmp.Compare(a.Period, b.Period), strings.Compare(a.UID, b.UID)); order != 0 {
-			return order // Decides most comparisons; cmp.Or evaluates all of its arguments.
-		}
-		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Meter, b.Meter), cmp.Compare(a.Currency, b.Currency),
-			cmp.Compare(a.AccountUID, b.AccountUID), cmp.Compare(a.TermID, b.TermID))
-	}
-	slices.SortFunc(all, compare)
+	slices.SortFunc(all, compareLines)
 	var sums []Line
 	for _, l := range all {
-		if len(sums) == 0 || compare(sums[len(sums)-1], l) != 0 {
+		if len(sums) == 0 || compareLines(sums[len(sums)-1], l) != 0 {
 			l.AdjustmentID = ""
 			sums = append(sums, l)
 			continue
@@ -94,6 +91,14 @@ func Difference(after, before []Line) ([]Line, error) {
 		last.VersionID = max(last.VersionID, l.VersionID)
 	}
 	return slices.DeleteFunc(sums, func(l Line) bool { return l.Amount == 0 }), nil
+}
+
+func compareLines(a, b Line) int {
+	if order := cmp.Or(cmp.Compare(a.Period, b.Period), strings.Compare(a.UID, b.UID)); order != 0 {
+		return order // Decides most comparisons; cmp.Or evaluates all of its arguments.
+	}
+	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Meter, b.Meter), cmp.Compare(a.Currency, b.Currency),
+		cmp.Compare(a.AccountUID, b.AccountUID), cmp.Compare(a.TermID, b.TermID))
 }
 
 // apportion returns factor times the amount of each Subscription and source in lines, which

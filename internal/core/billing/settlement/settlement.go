@@ -28,9 +28,15 @@ type Contract struct {
 	// the lines of earlier settlements of the Contract.
 	Base, Booked []Line
 
-	// Balances are what is left of each credit after all that is booked. If nil, the credits'
-	// Available amounts apply, as when a close is verified.
-	Balances contract.Balances
+	// Credits says what other months have drawn. If nil, the credits' Available amounts apply, as
+	// when a close is verified.
+	Credits *OtherDraws
+}
+
+// OtherDraws are the booked draws of other months than the one that is settled.
+type OtherDraws struct {
+	Earlier contract.Balances
+	Fixed   contract.Balances // Those of later months that cannot be settled again.
 }
 
 // A Result is the outcome of Settle.
@@ -51,7 +57,8 @@ type ContractResult struct {
 // Settle returns the recorded charges and adjustments together with what the months still
 // owe: monthly terms, idle shares, discounts, shortfalls and prepaid credits, minus those that
 // are booked. A month that was closed is thus settled again by passing it again. The months
-// draw on credits in the order given. Settle does not change its arguments. Its errors are
+// must be oldest first, because each draws on what the earlier ones leave of a credit.
+// Settle does not change its arguments. Its errors are
 // [money.ErrOverflow] and those of [Idle.Charges].
 func Settle(recorded []Line, months ...Month) (Result, error) {
 	r := Result{Lines: slices.Clone(recorded)}

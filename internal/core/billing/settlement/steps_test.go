@@ -43,8 +43,8 @@ func decode[T any](t *testing.T, text string) (value T) {
 // namespace without one. terms are the fields of acme, and monthly those of the Offering's CPU.
 func contractOf(t *testing.T, month bill.Month, terms, monthly string, base ...Line) *Contract {
 	t.Helper()
-	accounts := []contract.Account{decode[contract.Account](t,
-		`{"uid": "acme", "createdAt": "2026-06-01T00:00:00Z", "namespaceSelector": {"matchLabels": {"customer": "acme"}}`+terms+`}`)}
+	accounts := []contract.History{{decode[contract.Version](t,
+		`{"uid": "acme", "createdAt": "2026-06-01T00:00:00Z", "namespaceSelector": {"matchLabels": {"customer": "acme"}}`+terms+`}`)}}
 	parties := &contract.Parties{}
 	for uid, customer := range map[string]string{"a": "acme", "b": "acme", "c": "none", "d": "none"} {
 		parties.Add(contract.PartyVersion{
@@ -62,11 +62,7 @@ func contractOf(t *testing.T, month bill.Month, terms, monthly string, base ...L
 		base[i].Period = month
 		membership.AccountOf(base[i].UID)
 	}
-	balances, err := contract.Remaining(accounts, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &Contract{Record: membership.Record(), Terms: catalog.Terms(membership, nil), Base: base, Balances: balances}
+	return &Contract{Record: membership.Record(), Terms: catalog.Terms(membership, nil), Base: base, Credits: &OtherDraws{}}
 }
 
 // cpu returns a charge of one euro per core-hour.
@@ -178,8 +174,7 @@ func TestMonthsShareACredit(t *testing.T) {
 		first := contractOf(t, january, credit150, "", cpu("a", tc.january))
 		second := contractOf(t, february, credit150, "", cpu("a", 100))
 		first.Booked = []Line{prepaid(january, -tc.booked)}
-		first.Balances[first.Booked[0].Credit()] -= tc.booked * 1e6
-		second.Balances = first.Balances
+		second.Credits.Earlier = Draws(first.Booked)
 		result, err := Settle(nil, Month{Month: january, Contract: first}, Month{Month: february, Contract: second})
 		if diff := cmp.Diff(tc.want, describe(result.Lines)); err != nil || diff != "" {
 			t.Errorf("%s: %s Error %v; -want, +got:\n%s", name, tc.reason, err, diff)

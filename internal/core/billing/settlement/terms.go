@@ -23,14 +23,14 @@ type Pool struct {
 	Charged    money.Micros // Before the terms.
 }
 
-// A poolKey identifies a Pool. It has the uid of a Subscription or, for terms of a whole
-// account, the Offering and either the account or the namespace.
+// A poolKey identifies a Pool. It has the uid of the first in a line of Subscriptions, and their
+// account. For terms of a whole account, it has the Offering and either the account or the namespace.
 type poolKey struct {
 	terms    *contract.Monthly
 	source   meter.Name
 	currency string
 
-	uid                          string
+	first, payer                 string
 	offering, account, namespace string
 }
 
@@ -40,8 +40,9 @@ func (s *settling) applyTerms() (due []Line, _ error) {
 	members := map[poolKey][]Line{}
 	namespaces := map[string]string{}
 	maps.Copy(namespaces, s.contract.Namespaces)
+	createdLater := s.contract.CreatedLater()
 	for _, l := range s.contract.Base {
-		key := s.contract.poolOf(l)
+		key := s.contract.poolOf(l, createdLater)
 		if key.terms == nil {
 			continue
 		}
@@ -77,7 +78,7 @@ func (s *settling) applyTerms() (due []Line, _ error) {
 }
 
 // poolOf returns the zero key for a line to which no monthly terms apply.
-func (c *Contract) poolOf(l Line) poolKey {
+func (c *Contract) poolOf(l Line, createdLater map[string]bool) poolKey {
 	if l.Kind != bill.KindCharge && l.Kind != bill.KindRerate {
 		return poolKey{}
 	}
@@ -86,12 +87,17 @@ func (c *Contract) poolOf(l Line) poolKey {
 		return poolKey{}
 	}
 	key := poolKey{terms: applied.Monthly, source: l.Meter, currency: l.Currency}
+	account := c.Members[l.UID]
+	if createdLater[account] {
+		account = ""
+	}
 	switch {
 	case !applied.Monthly.PerAccount():
-		key.uid = l.UID
-	case c.Members[l.UID] != "":
+		key.first = c.First(l.UID)
+		key.payer = account
+	case account != "":
 		key.offering = applied.Offering
-		key.account = c.Members[l.UID]
+		key.account = account
 	default:
 		key.offering = applied.Offering
 		key.namespace = applied.Namespace

@@ -35,6 +35,7 @@ type Adjustment struct {
 	AccountUID  string `json:"accountUid,omitempty"`
 
 	Quantity decimal.Decimal `json:"-"` // What a re-rating adds to the month's quantity.
+	Late     bill.Micros     `json:"-"` // The part of Amount that follows from late charges.
 }
 
 // Source returns the meter with its class.

@@ -1,0 +1,140 @@
+package contract
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+)
+
+var appliesFrom = regexp.MustCompile(`^([2-9]\d{3}-(?:0[1-9]|1[0-2]))(?:/[\w.-]{1,55})?$`)
+
+// ParseAppliesFrom returns the month of an annotation such as 2027-01, and whether it is valid.
+// A suffix, as in 2027-01/2, makes a new decision for the same month.
+func ParseAppliesFrom(value string) (bill.Month, bool) {
+	match := appliesFrom.FindStringSubmatch(value)
+	if match == nil {
+		return 0, false
+	}
+	return bill.MonthNamed(match[1]), true
+}
+
+// NewDecision returns a value of the annotation that names a month and differs from its current one.
+func NewDecision(month bill.Month, current string) string {
+	if decided, _ := ParseAppliesFrom(current); decided != month {
+		return month.String()
+	}
+	_, suffix, _ := strings.Cut(current, "/")
+	n, _ := strconv.Atoi(suffix) // Any other suffix differs from a number.
+	return fmt.Sprintf("%s/%d", month, max(n, 1)+1)
+}
+
+// A Standing is what the database knows about an account that is being edited.
+type Standing struct {
+	History History  // Empty if the account is new.
+	Drawn   Balances // What is booked against its credits.
+
+	// Ended are the months that are over and not closed, oldest first.
+	Ended []bill.Month
+}
+
+// with returns the history after an edit.
+func (s Standing) with(next Version) History { return append(slices.Clip(s.History), next) }
+
+// Misses returns the oldest of the ended months that an edit concerns and leaves on earlier terms,
+// or zero.
+func (s Standing) Misses(next Version) bill.Month {
+	after := s.with(next)
+	for _, month := range s.Ended {
+		concerns := len(s.History) == 0 || !next.SameIn(month, s.History.Newest())
+		if concerns && after.Outdated(month) {
+			return month
+		}
+	}
+	return 0
+}
+
+// CheckCredits returns an error that names the field if an edit takes away credit that is drawn,
+// or renames credit that an ended month can still draw. A credit that an earlier edit removed
+// or lowered is no error, because a month that kept it can have drawn on it since.
+func (s Standing) CheckCredits(next Version) error {
+	if len(s.History) == 0 {
+		return nil
+	}
+	for _, c := range s.History.Newest().Credits {
+		granted, err := c.Micros()
+		if err != nil {
+			return err
+		}
+		kept, err := next.grant(c)
+		if err != nil {
+			return err
+		}
+		if kept >= granted {
+			continue
+		}
+		if drawn := s.Drawn[c.Key(next.UID)]; kept < drawn {
+			return belowDrawn(next.Credits, c, min(drawn, granted))
+		}
+		if err := s.checkRename(next, c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// grant returns the amount of the account's credit that has the id and currency of c, or zero.
+func (a *Account) grant(c Credit) (money.Micros, error) {
+	i := indexOf(a.Credits, c.ID)
+	if i < 0 || a.Credits[i].Currency != c.Currency {
+		return 0, nil
+	}
+	return a.Credits[i].Micros()
+}
+
+func belowDrawn(credits []Credit, c Credit, drawn money.Micros) error {
+	amount := bill.Micros(drawn).Decimal()
+	fix := fmt.Sprintf("%s %s are drawn, so keep at least {id: %s, amount: %q, currency: %s}", amount, c.Currency, c.ID, amount, c.Currency)
+	i := indexOf(credits, c.ID)
+	if i < 0 {
+		return fmt.Errorf("spec.credits: credit %s cannot be removed: %s", c.ID, fix)
+	}
+	if credits[i].Currency != c.Currency {
+		return fmt.Errorf("spec.credits[%d].currency cannot be changed: %s", i, fix)
+	}
+	return fmt.Errorf("spec.credits[%d].amount is too low: %s", i, fix)
+}
+
+// checkRename refuses a new credit in the place of a reduced one that an ended month keeps,
+// because both would pay. One whose months follow those of the reduced credit is no rename.
+func (s Standing) checkRename(next Version, reduced Credit) error {
+	added := slices.IndexFunc(next.Credits, func(c Credit) bool {
+		return indexOf(s.History.Newest().Credits, c.ID) < 0 && c.Currency == reduced.Currency && !reduced.EndsBefore(c.From)
+	})
+	if added < 0 {
+		return nil
+	}
+	remaining, err := next.grant(reduced)
+	if err != nil {
+		return err
+	}
+	after := s.with(next)
+	for _, month := range s.Ended {
+		in := after.In(month)
+		during := in.During(month)
+		kept, err := during.grant(reduced)
+		if err != nil {
+			return err
+		}
+		if kept > remaining {
+			return fmt.Errorf("spec.credits[%d]: credit %s cannot replace credit %s, which still pays for %s, because both would be drawn; "+
+				"wait until that month is closed, or apply the edit to it with the annotation applies-from: %[4]q",
+				added, next.Credits[added].ID, reduced.ID, month.String())
+		}
+	}
+	return nil
+}
