@@ -15,10 +15,14 @@ commands:
       equal "minimum less credit" "$(field billingaccount/acme '{.status.monthToDate.total.EUR}')" 0.500000
       equal "events for 80% and 100%" "$(kubectl get events -n kube-system --field-selector reason=BudgetThresholdReached -o name | wc -l)" 2
       kubectl patch subscriptionset paid --type=merge -p '{"spec":{"prune":true}}'
-      kubectl patch billingaccount acme --subresource=status --type=merge \
-        -p '{"status":{"credits":[{"id":"starter","currency":"EUR","drawn":"60","estimated":"0","expired":"0","balance":"40"}]}}'
+      # The status does not show this draw yet.
+      draw 60
       credit() { kubectl patch billingaccount acme --type=merge -p "{\"spec\":{\"credits\":[$1]}}"; }
       rejected 'spec.credits[0].amount is too low' credit '{"id":"starter","amount":"59.99","currency":"EUR"}'
       rejected 'credit starter cannot be removed' credit ''
+      rejected 'credit starter cannot be removed' credit '{"id":"renamed","amount":"100","currency":"EUR"}'
+      # A close draws more between the admission of an edit and its reconciliation.
+      kubectl annotate billingaccount acme crossplane.io/paused=true
       credit '{"id":"starter","amount":"60","currency":"EUR"}'
-      kubectl patch billingaccount acme --subresource=status --type=json -p '[{"op":"replace","path":"/status/credits/0/drawn","value":"70"}]'
+      draw 10
+      kubectl annotate billingaccount acme crossplane.io/paused-

@@ -40,3 +40,9 @@ Y
 }
 
 open_accounts() { sql "SELECT count(*) FROM billing_accounts a WHERE name = 'acme' AND deleted_at IS NULL AND id = (SELECT max(id) FROM billing_accounts WHERE uid = a.uid)"; }
+
+# draw AMOUNT books a draw on the credit of acme, as the close of February would.
+draw() {
+  sql "INSERT INTO adjustments (cluster_id, id, kind, account, account_uid, term_id, period, billing_period, created_at, currency, amount_micros, reason)
+    VALUES ('default', 'draw-$1', 'prepaid', 'acme', '$(field billingaccount/acme '{.status.recordedUID}')', 'starter', '2031-02-01Z', '2031-02-01Z', '2031-03-02Z', 'EUR', -$1 * 1000000, 'test')"
+}
