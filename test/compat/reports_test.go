@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -37,22 +38,62 @@ func newReporter(t *testing.T, in *providertest.Installation, dir string) *repor
 	return &reporter{dir: dir, now: recordedAt, env: slices.Concat(in.Env, []string{"KUBECONFIG=" + in.Kubeconfig(), "HOME=" + t.TempDir()})}
 }
 
-// check reports what the current output lacks, in each view, of the released output.
+// check reports what the current output lacks, in each view, of the expected output. That is the
+// released one, unless the archive of the same name in the directory "corrected" has the report.
 func (r *reporter) check(t *testing.T, name string, views ...func(output string) surface) {
 	t.Helper()
-	for _, f := range readArchive(t, filepath.Join(r.dir, name)).Files {
+	path := filepath.Join(r.dir, name)
+	corrected := r.corrections(t, name)
+	var rewritten txtar.Archive
+	for _, f := range readArchive(t, path).Files {
 		got, stderr := r.run(t, f.Name)
-		var differences []string
-		for _, view := range views {
-			for _, d := range view(got).breaks(view(string(f.Data)).public()) {
-				differences = append(differences, f.Name+": "+d)
+		want, isCorrected := corrected[f.Name]
+		if !isCorrected {
+			want = string(f.Data)
+		}
+		differences := unexcused(t, path, f.Name, got, want, views...)
+		if isCorrected || *correct && len(differences) > 0 {
+			rewritten.Files = append(rewritten.Files, txtar.File{Name: f.Name, Data: []byte(got)})
+			if *correct {
+				differences = nil
 			}
+			// A correction changes values, and never removes a field.
+			differences = append(differences, unexcused(t, path, f.Name, got, string(f.Data), fieldsOf)...)
 		}
 		if len(differences) > 0 {
 			t.Logf("%s:\n%s%.2000s", f.Name, stderr, got)
-			report(t, filepath.Join(r.dir, name), differences)
+			report(t, path, differences)
 		}
 	}
+	if *correct && len(rewritten.Files) > 0 {
+		must(t, os.MkdirAll(filepath.Join(r.dir, "corrected"), 0o755))
+		must(t, os.WriteFile(filepath.Join(r.dir, "corrected", name), txtar.Format(&rewritten), 0o644))
+	}
+}
+
+// corrections returns the corrected outputs of an archive by report.
+func (r *reporter) corrections(t *testing.T, name string) map[string]string {
+	t.Helper()
+	outputs := map[string]string{}
+	if !has(r.dir, "corrected/"+name) {
+		return outputs
+	}
+	for _, f := range readArchive(t, filepath.Join(r.dir, "corrected", name)).Files {
+		outputs[f.Name] = string(f.Data)
+	}
+	return outputs
+}
+
+// unexcused returns the differences of a report that are not listed as compatible with its record.
+func unexcused(t *testing.T, path, line, got, want string, views ...func(output string) surface) []string {
+	t.Helper()
+	var differences []string
+	for _, view := range views {
+		for _, d := range view(got).breaks(view(want).public()) {
+			differences = append(differences, line+": "+d)
+		}
+	}
+	return incompatible(t, path, differences)
 }
 
 // changedBytes returns a diff for each report that is not byte for byte the released one.

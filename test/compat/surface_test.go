@@ -18,6 +18,8 @@ import (
 var (
 	record = flag.String("record", "", "record the source tree under this release name before checking it")
 	source = flag.String("source", "", "absolute path of the source tree to check or record; empty: this repository")
+
+	correct = flag.Bool("correct", false, "expect the current output of the reports whose values differ from a record")
 )
 
 // A surface lists what users can depend on, one entry per CRD field, flag, metric
@@ -115,12 +117,18 @@ func readLines(t *testing.T, path string) []string {
 // report fails the test for each difference that is not listed as compatible.
 func report(t *testing.T, path string, differences []string) {
 	t.Helper()
-	compatible := linesFor(filepath.Base(filepath.Dir(path)), readLines(t, "testdata/compatible.txt"))
-	for _, d := range differences {
-		if !slices.ContainsFunc(compatible, func(line string) bool { return excuses(line, d) }) {
-			t.Errorf("incompatible with %s (see test/compat/README.md):\n%s", path, d)
-		}
+	for _, d := range incompatible(t, path, differences) {
+		t.Errorf("incompatible with %s (see test/compat/README.md):\n%s", path, d)
 	}
+}
+
+// incompatible removes the differences that are listed as compatible with the record of a file.
+func incompatible(t *testing.T, path string, differences []string) []string {
+	t.Helper()
+	compatible := linesFor(filepath.Base(filepath.Dir(path)), readLines(t, "testdata/compatible.txt"))
+	return slices.DeleteFunc(differences, func(d string) bool {
+		return slices.ContainsFunc(compatible, func(line string) bool { return excuses(line, d) })
+	})
 }
 
 // linesFor returns the lines of compatible.txt that apply to the record of a release:
