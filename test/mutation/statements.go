@@ -45,5 +45,29 @@ func statementMutants() []mutant {
 			pkg:  "internal/cli/billing",
 			run:  "TestRerateReplacesEarlierReratings",
 		},
+		{
+			name: "month end: an undated edit changes the month that has ended",
+			file: "internal/core/billing/contract/history.go",
+			old:  "month: month, whole: applies}",
+			new:  "month: month, whole: true}",
+			pkg:  dir,
+			run:  "TestRandomEdits",
+		},
+		{
+			name: "month end: a namespace leaves a shortfall behind without a blocker",
+			file: "internal/core/billing/settlement/moves.go",
+			old:  "e.AccountUID == move.From && e.Billed >= negligible",
+			new:  "e.AccountUID == move.From && e.Billed < 0",
+			pkg:  dir,
+			run:  "TestRandomEdits",
+		},
+		{
+			name: "month end: later months keep their draws after a re-rating",
+			file: "internal/billing/month/credits.go",
+			old:  "if isLinked && !isChanged {",
+			new:  "if isLinked && !isChanged && ctx.Err() != nil {",
+			pkg:  dir,
+			run:  "TestRandomEdits",
+		},
 	}
 }
