@@ -202,8 +202,22 @@ func (s Stack) Restates(l *Layer, uid string) bool {
 	last := s[len(s)-1]
 	sameRates := repeatsRates(l.Book, last.Book) && reflect.DeepEqual(last.Later, l.Later)
 	sameTerms := maps.EqualFunc(last.Offerings, l.Offerings, func(a, b Offering) bool { return reflect.DeepEqual(a, b) })
-	covers := !last.From.After(l.From) && !last.End.Before(l.Covered[uid].End) && (len(last.Named) == 0 || slices.Equal(last.Named, l.Named))
-	return sameRates && sameTerms && covers
+	coversHours := !last.From.After(l.From) && !last.End.Before(l.Covered[uid].End)
+	coversMeters := len(last.Named) == 0 || slices.Equal(last.Named, l.Named) || l.setsOnlyRatesOf(last.Named)
+	return sameRates && sameTerms && coversHours && coversMeters
+}
+
+// setsOnlyRatesOf reports whether the layer has nothing but current rates of the named built-in meters.
+func (l *Layer) setsOnlyRatesOf(named []meter.Name) bool {
+	if l.Book == nil || len(l.Book.Custom) > 0 || len(l.Later) > 0 || len(l.Offerings) > 0 {
+		return false
+	}
+	for name := range l.Book.Rates {
+		if !Covers(named, name) {
+			return false
+		}
+	}
+	return true
 }
 
 // repeatsRates reports whether earlier has every rate of book. Either may be nil.
