@@ -111,6 +111,24 @@ func (l *Loader) ContractChange(ctx context.Context, month bill.Month, p Proposa
 	return lines, nil
 }
 
+// FirstWithOtherTerms returns the uid of a Subscription whose monthly terms a re-rating changes,
+// whatever its usage, or "". It must follow ContractChange, which decides the accounts.
+func (l *Loader) FirstWithOtherTerms(ctx context.Context, month bill.Month, layer *rerating.Layer) (string, error) {
+	if !l.hasContracts {
+		return "", nil
+	}
+	membership, err := l.Membership(ctx, month)
+	if err != nil {
+		return "", err
+	}
+	stored, err := l.readReratings(ctx, month, current)
+	if err != nil {
+		return "", err
+	}
+	layers, _ := stored.inEffect(nil)
+	return l.catalog.Terms(membership, layers).FirstChanged(layer), nil
+}
+
 // compare settles a month, and the closed ones that share a credit with it, without and with a change.
 func (l *Loader) compare(
 	ctx context.Context, r request, v view, change func(settlement.Month) settlement.Month,

@@ -60,7 +60,7 @@ func (q RerateRequest) Validate() error {
 // of 10 to 8 and then to 9 stores -2 and then +1. It changes only the selected meters and
 // hours for which the prices have a value. For a closed month it also books the change of
 // the idle shares and of what contracts add. Other prices that change no amount get one row of zero,
-// because later re-ratings build on them. Its errors are those of Adjust and whatif.Correct.
+// because later re-ratings and late charges depend on them. Its errors are those of Adjust and whatif.Correct.
 func Rerate(ctx context.Context, db *store.Store, q RerateRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
@@ -90,6 +90,8 @@ type rerating struct {
 	idleChange, contractChange bill.Sums
 
 	deferred bool // It changes only amounts that are not booked yet, and is not stored.
+
+	otherTermsUID string // One of the Subscriptions that get other monthly terms, or empty.
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
@@ -139,9 +141,10 @@ func (r *rerating) prepare(ctx context.Context, snap *store.Snapshot) (rows []st
 	if err := r.check(rows); err != nil {
 		return nil, err
 	}
-	if len(rows) == 0 && !r.deferred && corrected.LatentUID != "" {
+	latentUID := cmp.Or(corrected.LatentUID, r.otherTermsUID)
+	if len(rows) == 0 && !r.deferred && latentUID != "" {
 		// The row gives the re-rating an id that can be repeated and reversed.
-		rows = append(rows, statement.Adjustment{Kind: bill.KindRerate, UID: corrected.LatentUID, Period: r.Month, Currency: bill.UnknownCurrency})
+		rows = append(rows, statement.Adjustment{Kind: bill.KindRerate, UID: latentUID, Period: r.Month, Currency: bill.UnknownCurrency})
 	}
 	if len(rows) == 0 || r.DryRun {
 		return rows, nil
@@ -166,6 +169,9 @@ func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []set
 	}
 	terms, err := loader.ContractChange(ctx, r.Month, month.Proposal{Layer: corrected.Layer, Lines: slices.Concat(lines, corrected.Idle)})
 	if err != nil {
+		return nil, err
+	}
+	if r.otherTermsUID, err = loader.FirstWithOtherTerms(ctx, r.Month, corrected.Layer); err != nil {
 		return nil, err
 	}
 	switch {

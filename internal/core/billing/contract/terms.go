@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -132,6 +133,20 @@ func (c *Catalog) Terms(m *Membership, layers []*rerating.Layer) Terms {
 // WithProposal returns t with the catalog's proposed terms, wherever the layer applies.
 func (t Terms) WithProposal(layer *rerating.Layer) Terms {
 	return t.replaced(layer, t.catalog.proposed)
+}
+
+// FirstChanged returns the uid of a Subscription that the layer covers and to which the proposal
+// gives other terms than t does, or "".
+func (t Terms) FirstChanged(layer *rerating.Layer) string {
+	proposed := t.WithProposal(layer)
+	for _, uid := range slices.Sorted(maps.Keys(layer.Covered)) {
+		listed := t.catalog.proposed[t.sharersOf(uid).offering]
+		sources := slices.AppendSeq(slices.Clone(layer.Named), maps.Keys(listed))
+		if slices.ContainsFunc(sources, func(source meter.Name) bool { return t.Of(uid, source).Monthly != proposed.Of(uid, source).Monthly }) {
+			return uid
+		}
+	}
+	return ""
 }
 
 func (t Terms) replaced(layer *rerating.Layer, terms replacedTerms) Terms {
