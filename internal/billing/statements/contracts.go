@@ -44,7 +44,7 @@ func (d *draft) checkContracts(settled month.Closed) {
 	for _, name := range settled.Outdated {
 		d.warnings = append(d.warnings, bill.Blocker{
 			Reason: ReasonTermsChanged, Subject: name,
-			Message: "The account was created or edited after the month ended, so the month keeps the selector and terms that it had. " +
+			Message: "The account was created or edited after the month ended, or with effect from a later one, so the month keeps the selector and terms that it had. " +
 				"To apply the current ones, annotate the account with " + d.appliesFrom() + " before the close.",
 		})
 	}

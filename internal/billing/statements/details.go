@@ -34,6 +34,9 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	for key, amount := range settlement.Draws(adjustmentLines(d.contracted.rows)) {
 		drawn[key] += amount
 	}
+	if err := d.checkOverdrawn(drawn); err != nil {
+		return err
+	}
 	explained := map[bill.Month]settlement.Explanation{}
 	contractID := statement.Optional(statement.ContractID(d.Month))
 	for _, result := range d.contracted.results {

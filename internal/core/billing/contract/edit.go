@@ -70,7 +70,7 @@ func (s Standing) CheckCredits(next Version) error {
 		if err != nil {
 			return err
 		}
-		kept, err := next.grant(c)
+		kept, err := next.Grant(c)
 		if err != nil {
 			return err
 		}
@@ -87,8 +87,8 @@ func (s Standing) CheckCredits(next Version) error {
 	return nil
 }
 
-// grant returns the amount of the account's credit that has the id and currency of c, or zero.
-func (a *Account) grant(c Credit) (money.Micros, error) {
+// Grant returns the amount of the account's credit that has the id and currency of c, or zero.
+func (a *Account) Grant(c Credit) (money.Micros, error) {
 	i := indexOf(a.Credits, c.ID)
 	if i < 0 || a.Credits[i].Currency != c.Currency {
 		return 0, nil
@@ -118,7 +118,7 @@ func (s Standing) checkRename(next Version, reduced Credit) error {
 	if added < 0 {
 		return nil
 	}
-	remaining, err := next.grant(reduced)
+	remaining, err := next.Grant(reduced)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (s Standing) checkRename(next Version, reduced Credit) error {
 	for _, month := range s.Ended {
 		in := after.In(month)
 		during := in.During(month)
-		kept, err := during.grant(reduced)
+		kept, err := during.Grant(reduced)
 		if err != nil {
 			return err
 		}
