@@ -51,7 +51,7 @@ func (h History) In(month bill.Month) Account {
 			in.setTerms(&h[i].Account)
 			continue
 		}
-		in.apply(edit{before: before, after: &h[i].Account, month: month, whole: applies})
+		in.apply(edit{before: before, after: &h[i].Account, month: month, whole: applies, dated: !h.decision(i).IsZero()})
 	}
 	return in
 }
@@ -150,6 +150,10 @@ type edit struct {
 
 	// whole means that all of it applies. Otherwise only the additions do that name the month.
 	whole bool
+
+	// dated means that the annotation dates it. An undated edit of a term that is scheduled for a
+	// later month stays with that schedule.
+	dated bool
 }
 
 func (a *Account) apply(e edit) {
@@ -162,7 +166,8 @@ func (a *Account) apply(e edit) {
 	if reflect.DeepEqual(e.before.Minimum, minimum) {
 		return
 	}
-	if e.whole || a.Minimum == nil && minimum != nil && minimum.names(e.month) {
+	scheduled := !e.dated && minimum != nil && !reflect.DeepEqual(a.Minimum, e.before.Minimum)
+	if e.whole && !scheduled || a.Minimum == nil && minimum != nil && minimum.names(e.month) {
 		a.Minimum = minimum
 	}
 }
@@ -190,14 +195,17 @@ func edited[T term](e edit, has, before, after []T) []T {
 		has = slices.DeleteFunc(has, func(t T) bool { return indexOf(before, t.id()) >= 0 && indexOf(after, t.id()) < 0 })
 	}
 	for _, t := range after {
-		if i := indexOf(before, t.id()); i >= 0 && reflect.DeepEqual(before[i], t) {
+		was := indexOf(before, t.id())
+		if was >= 0 && reflect.DeepEqual(before[was], t) {
 			continue
 		}
 		i := indexOf(has, t.id())
+		scheduled := !e.dated && was >= 0 && (i < 0 || !reflect.DeepEqual(has[i], before[was]))
+		applies := e.whole && !scheduled
 		switch {
-		case i >= 0 && e.whole:
+		case i >= 0 && applies:
 			has[i] = t
-		case i < 0 && (e.whole || t.names(e.month)):
+		case i < 0 && (applies || t.names(e.month)):
 			has = append(has, t)
 		}
 	}

@@ -247,3 +247,20 @@ func TestSuccessors(t *testing.T) {
 		t.Errorf("-want, +got:\n%s", diff)
 	}
 }
+
+// An edit that is scheduled for March changes the minimum and a discount, and adds a credit.
+func TestUndatedEditKeepsTheSchedule(t *testing.T) {
+	january := bill.MonthNamed("2027-01")
+	terms := func(dates string) string {
+		return discount("20", dates) + ", " + minimum("400", dates) + ", " + credit("bonus", "50", dates)
+	}
+	h := historyOf(t,
+		change{at: january.Start(), terms: discount("10", "") + ", " + minimum("150", "")},
+		change{at: january.Start().AddDate(0, 0, 1), terms: terms(""), annotation: "2027-03"},
+		change{at: january.Start().AddDate(0, 0, 2), terms: terms(`, "until": "2027-12"`), annotation: "2027-03"},
+	)
+	got := []string{describeTerms(h.In(january)), describeTerms(h.In(bill.MonthNamed("2027-03")))}
+	if diff := cmp.Diff([]string{"a, contract 10%, minimum 150", "a, contract 20%, minimum 400, bonus 50"}, got); diff != "" {
+		t.Errorf("January and March: -want, +got:\n%s", diff)
+	}
+}
