@@ -35,6 +35,9 @@ func (l *Loader) Account(uid string) *contract.Account {
 	return nil
 }
 
+// History returns the versions of the account with a uid, or nil.
+func (l *Loader) History(uid string) contract.History { return l.byUID[uid] }
+
 // AccountIn returns the account with a uid as an open month has it, or nil.
 func (l *Loader) AccountIn(uid string, month bill.Month) *contract.Account {
 	if h := l.byUID[uid]; h != nil {

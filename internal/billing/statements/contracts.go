@@ -18,7 +18,7 @@ const (
 	ReasonAccountConflict = "AccountConflict"
 
 	// ReasonAccountChanged is a blocker: a namespace changed its BillingAccount, and the month
-	// would cost something else in the earlier one.
+	// would cost something else in the earlier one. Or a credit may be paid again under another id.
 	ReasonAccountChanged = "AccountChanged"
 
 	// ReasonTermsChanged is a warning: the month is settled on earlier terms than an account has now.
@@ -45,7 +45,7 @@ func (d *draft) checkContracts(settled month.Closed) {
 		d.warnings = append(d.warnings, bill.Blocker{
 			Reason: ReasonTermsChanged, Subject: name,
 			Message: "The account was created or edited after the month ended, or with effect from a later one, so the month keeps the selector and terms that it had. " +
-				"To apply the current ones, annotate the account with " + d.appliesFrom() + " before the close.",
+				"To apply the current ones, annotate the account with " + d.appliesFrom() + " before the close, or add a suffix such as /2 if it has that value already.",
 		})
 	}
 	for _, move := range settled.Moves {

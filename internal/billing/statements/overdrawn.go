@@ -9,15 +9,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// checkOverdrawn warns of each credit on which closed months draw more than its account now
-// grants. They keep the amount that it had, so a remainder that was moved to another credit would
-// be paid twice. drawn includes the draws of this close.
+// checkOverdrawn reports each credit on which this close draws more than its account now grants,
+// because a month keeps the amount that a credit had. If a newer credit may hold the remainder, that
+// would be paid twice, so the close is blocked. drawn includes the draws of this close.
 func (d *draft) checkOverdrawn(drawn contract.Balances) error {
 	for i := range d.statements {
 		s := &d.statements[i]
-		for _, id := range d.drawnAgain(s) {
+		again := creditsDrawn(s, d.Month)
+		for _, id := range creditsDrawn(s, d.Month.Next()) {
+			history := d.loader.History(s.AccountUID)
 			c := contract.Credit{ID: id, Sum: contract.Sum{Currency: s.Currency}}
-			granted, err := d.loader.Account(s.AccountUID).Grant(c)
+			granted, err := history.Newest().Grant(c)
 			if err != nil {
 				return err
 			}
@@ -25,23 +27,27 @@ func (d *draft) checkOverdrawn(drawn contract.Balances) error {
 			if total <= granted {
 				continue
 			}
-			d.warnings = append(d.warnings, bill.Blocker{
-				Reason: ReasonTermsChanged, Subject: s.AccountName,
-				Message: fmt.Sprintf("A closed month has changed, and draws on the credit %q as it was then. "+
-					"%s %s are now drawn, but the account grants %s. If that is not intended, bill the difference with adjust.",
-					id, bill.Micros(total).Decimal(), s.Currency, bill.Micros(granted).Decimal()),
-			})
+			amounts := fmt.Sprintf("%s %s are now drawn, but the account grants %s.", bill.Micros(total).Decimal(), s.Currency, bill.Micros(granted).Decimal())
+			if replacement, found := history.Replacement(c.Key(s.AccountUID), d.Month); found {
+				d.blockf(ReasonAccountChanged, s.AccountName, "The credit %q was lowered or removed, and %q was added. %s "+
+					"If the new credit replaces it, raise the old one to what is drawn and lower the new one as much.", id, replacement, amounts)
+			} else if slices.Contains(again, id) {
+				d.warnings = append(d.warnings, bill.Blocker{
+					Reason: ReasonTermsChanged, Subject: s.AccountName,
+					Message: fmt.Sprintf("A closed month has changed, and draws on the credit %q as it was then. %s If that is not intended, bill the difference with adjust.", id, amounts),
+				})
+			}
 		}
 	}
 	return nil
 }
 
-// drawnAgain returns the sorted ids of the credits from which a statement takes more for closed
-// months than it returns.
-func (d *draft) drawnAgain(s *statement.Statement) (ids []string) {
+// creditsDrawn returns the sorted ids of the credits from which a statement takes more than it
+// returns, for the months before one.
+func creditsDrawn(s *statement.Statement, before bill.Month) (ids []string) {
 	taken := map[string]bill.Micros{}
 	for i := range s.Lines {
-		if l := &s.Lines[i]; l.Kind == bill.KindPrepaid && l.Period < d.Month {
+		if l := &s.Lines[i]; l.Kind == bill.KindPrepaid && l.Period < before {
 			taken[l.TermID] -= l.Exact
 		}
 	}

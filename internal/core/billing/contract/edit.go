@@ -87,6 +87,29 @@ func (s Standing) CheckCredits(next Version) error {
 	return nil
 }
 
+// Replacement returns the id of a current credit that was added after the one with a key, and
+// may hold its remainder. A credit that ends with month or before has none.
+func (h History) Replacement(key CreditKey, month bill.Month) (id string, found bool) {
+	added := func(id string) int {
+		return slices.IndexFunc(h, func(v Version) bool { return indexOf(v.Credits, id) >= 0 })
+	}
+	var replaced Credit
+	for i := range h {
+		if at := indexOf(h[i].Credits, key.ID); at >= 0 {
+			replaced = h[i].Credits[at]
+		}
+	}
+	if replaced.EndsBefore(month.Next()) {
+		return "", false
+	}
+	for _, c := range h.Newest().Credits {
+		if c.Currency == key.Currency && added(c.ID) > added(key.ID) && !replaced.EndsBefore(c.From) {
+			return c.ID, true
+		}
+	}
+	return "", false
+}
+
 // Grant returns the amount of the account's credit that has the id and currency of c, or zero.
 func (a *Account) Grant(c Credit) (money.Micros, error) {
 	i := indexOf(a.Credits, c.ID)
