@@ -76,7 +76,18 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a Prometheus label name, such as storageclass
-                      rule: self.matches('^[a-zA-Z_][a-zA-Z0-9_]*$')
+                      rule: self.matches('^[a-zA-Z_][a-zA-Z0-9_.]*$')
+                  distinctLabels:
+                    description: |-
+                      DistinctLabels always tell counters apart, such as a gateway's own label service. Series
+                      that differ in one are billed separately even if their values agree.
+                    items:
+                      maxLength: 253
+                      pattern: ^[a-zA-Z_][a-zA-Z0-9_.]*$
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: set
                   divisor:
                     description: 'Divisor converts values to the unit: "1073741824"
                       turns bytes into GiB.'
@@ -100,11 +111,20 @@ spec:
                       Series that differ only in them are copies, and are billed once.
                     items:
                       maxLength: 253
-                      pattern: ^[a-zA-Z_][a-zA-Z0-9_]*$
+                      pattern: ^[a-zA-Z_][a-zA-Z0-9_.]*$
                       type: string
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: set
+                  namespaceLabel:
+                    description: |-
+                      NamespaceLabel names the label whose value is the namespace that a series is billed to,
+                      such as exported_namespace. If omitted, it is namespace.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a Prometheus label name, such as exported_namespace
+                      rule: self.matches('^[a-zA-Z_][a-zA-Z0-9_.]*$')
                   query:
                     description: |-
                       Query is a PromQL expression for a Gauge, and a series selector for a Counter. An
@@ -117,6 +137,12 @@ spec:
                       StartTimeQuery selects series whose value is the Unix time at which the counter with
                       the same labels started from zero. Without one, a series' first sample is not billed.
                     maxLength: 4096
+                    type: string
+                  subtractQuery:
+                    description: |-
+                      SubtractQuery selects a second counter, such as of cached tokens. Its increases are
+                      subtracted per namespace, class and hour, but never below zero. It needs the type Counter.
+                    maxLength: 16384
                     type: string
                   type:
                     description: |-
@@ -137,6 +163,9 @@ spec:
                 - message: startTimeQuery and ignoreLabels apply only to type Counter;
                     aggregate a Gauge in its query
                   rule: self.type == 'Counter' || !has(self.startTimeQuery) && !has(self.ignoreLabels)
+                - message: subtractQuery needs the type Counter; subtract in a Gauge's
+                    query instead
+                  rule: '!has(self.subtractQuery) || self.type == ''Counter'''
               unit:
                 description: Unit is what a rate prices, for example GiB-Hours or
                   Requests. It is immutable.

@@ -98,11 +98,11 @@ func TestExamples(t *testing.T) {
 func measureHour(t *testing.T, m *measure.Meter) quantities {
 	t.Helper()
 	window := series.Window{Start: hour, Minutes: 60}
-	if healthy, err := m.Healthy(t.Context(), window); err != nil || !healthy {
+	if outages, err := m.Outages(t.Context(), window); err != nil || len(outages) > 0 {
 		t.Errorf("the health query fails: %v", err)
 	}
 	// The exporters' series end ten minutes into the next hour.
-	if healthy, err := m.Healthy(t.Context(), series.Window{Start: window.End(), Minutes: 11}); err != nil || healthy {
+	if outages, err := m.Outages(t.Context(), series.Window{Start: window.End(), Minutes: 11}); err != nil || len(outages) == 0 {
 		t.Errorf("the health query misses an outage: %v", err)
 	}
 	got := quantities{}

@@ -51,6 +51,7 @@ const (
 // A PrometheusSource is a query whose series have the label namespace, and optionally
 // pod, controller_kind and controller. Usage sources select by these labels.
 // +kubebuilder:validation:XValidation:rule="self.type == 'Counter' || !has(self.startTimeQuery) && !has(self.ignoreLabels)",message="startTimeQuery and ignoreLabels apply only to type Counter; aggregate a Gauge in its query"
+// +kubebuilder:validation:XValidation:rule="!has(self.subtractQuery) || self.type == 'Counter'",message="subtractQuery needs the type Counter; subtract in a Gauge's query instead"
 type PrometheusSource struct {
 	// Type is Gauge for a level, which is evaluated at the end of each minute and gives
 	// unit-hours, or Counter for a total, whose increases are added. It is immutable.
@@ -63,10 +64,23 @@ type PrometheusSource struct {
 	// +kubebuilder:validation:MaxLength=16384
 	Query string `json:"query"`
 
+	// SubtractQuery selects a second counter, such as of cached tokens. Its increases are
+	// subtracted per namespace, class and hour, but never below zero. It needs the type Counter.
+	// +optional
+	// +kubebuilder:validation:MaxLength=16384
+	SubtractQuery string `json:"subtractQuery,omitempty"`
+
+	// NamespaceLabel names the label whose value is the namespace that a series is billed to,
+	// such as exported_namespace. If omitted, it is namespace.
+	// +optional
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z_][a-zA-Z0-9_.]*$')",message="must be a Prometheus label name, such as exported_namespace"
+	NamespaceLabel string `json:"namespaceLabel,omitempty"`
+
 	// ClassLabel names the label whose value selects the rate.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z_][a-zA-Z0-9_]*$')",message="must be a Prometheus label name, such as storageclass"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-zA-Z_][a-zA-Z0-9_.]*$')",message="must be a Prometheus label name, such as storageclass"
 	ClassLabel string `json:"classLabel,omitempty"`
 
 	// Divisor converts values to the unit: "1073741824" turns bytes into GiB.
@@ -92,8 +106,17 @@ type PrometheusSource struct {
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:items:MaxLength=253
-	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z_][a-zA-Z0-9_]*$`
+	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z_][a-zA-Z0-9_.]*$`
 	IgnoreLabels []string `json:"ignoreLabels,omitempty"`
+
+	// DistinctLabels always tell counters apart, such as a gateway's own label service. Series
+	// that differ in one are billed separately even if their values agree.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=253
+	// +kubebuilder:validation:items:Pattern=`^[a-zA-Z_][a-zA-Z0-9_.]*$`
+	DistinctLabels []string `json:"distinctLabels,omitempty"`
 }
 
 // CustomMeterStatus is the observed state of a CustomMeter.

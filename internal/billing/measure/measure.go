@@ -33,23 +33,6 @@ type Meter struct {
 	Timeout time.Duration // Per request.
 }
 
-// Healthy reports whether the health query has a series at the end of every minute. Ask
-// before reading the usage, so that data arriving in between cannot hide an outage.
-func (m *Meter) Healthy(ctx context.Context, w series.Window) (bool, error) {
-	if w.Minutes == 0 {
-		return true, nil
-	}
-	minutes := 0
-	err := m.each(ctx, "healthQuery", eachMinute(m.Health(), w), func(s *series.Series) error {
-		minutes = max(minutes, len(s.Samples))
-		return nil
-	})
-	if err != nil {
-		return false, err
-	}
-	return minutes >= w.Minutes, nil
-}
-
 // Usage calls yield with the rows of a window, in the order of their keys, after all
 // responses were complete. A Counter adds carried to its first minute.
 func (m *Meter) Usage(ctx context.Context, w series.Window, carried map[series.Key]decimal.Decimal, yield func(*series.Row) error) (series.Summary, error) {

@@ -86,8 +86,8 @@ func (m *Meter) tryHour(ctx context.Context, w series.Window, sums map[Line]deci
 	if err != nil {
 		return summary, false, err
 	}
-	healthy, err := m.Healthy(ctx, w)
-	return summary, healthy, err
+	outages, err := m.Outages(ctx, w)
+	return summary, len(outages) == 0, err
 }
 
 func (t *Trial) warnIf(condition bool, format string, args ...any) {

@@ -15,6 +15,7 @@ func MeterDefinition(p *v1alpha1.PrometheusSource) (*series.Definition, error) {
 	d := &series.Definition{
 		Kind: meter.Kind(p.Type), Query: p.Query, ClassLabel: p.ClassLabel,
 		HealthQuery: p.HealthQuery, StartTimeQuery: p.StartTimeQuery, IgnoreLabels: p.IgnoreLabels,
+		DistinctLabels: p.DistinctLabels, NamespaceLabel: p.NamespaceLabel, SubtractQuery: p.SubtractQuery,
 	}
 	if d.Kind != meter.Gauge && d.Kind != meter.Counter {
 		return nil, fmt.Errorf("spec.prometheus.type must be Gauge or Counter, not %.40q", p.Type)

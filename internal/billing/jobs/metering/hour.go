@@ -89,7 +89,7 @@ func changes(before postgres.MeasuredHour, after *measuredHour) bool {
 // measure decides the next state of an hour and writes its rows in COPY format.
 func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*measuredHour, error) {
 	window := series.Elapsed(h, m.Started)
-	healthy, err := m.meter.Healthy(ctx, window)
+	outages, err := m.meter.Outages(ctx, window)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 		MeasuredHour: postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true},
 		SumPerUnit:   m.meter.SumPerUnit(),
 	}}
-	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, healthy, m.Pinned, m.Started)
+	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, len(outages) == 0, m.Pinned, m.Started)
 	if m.held(h) || m.checkRates(h) != nil {
 		after.State = collection.Open
 	}

@@ -17,11 +17,15 @@ const minuteMillis = int64(time.Minute / time.Millisecond)
 type Window struct {
 	Start   time.Time
 	Minutes int
+
+	// Now is when the window is measured. Later samples cannot serve as evidence. The zero
+	// value means that all have arrived.
+	Now time.Time
 }
 
 // Elapsed returns the whole minutes of an hour that have passed.
 func Elapsed(hour, now time.Time) Window {
-	return Window{Start: hour, Minutes: int(min(max(now.Sub(hour), 0), time.Hour) / time.Minute)}
+	return Window{Start: hour, Minutes: int(min(max(now.Sub(hour), 0), time.Hour) / time.Minute), Now: now}
 }
 
 // End returns the end of the last minute.
@@ -52,6 +56,9 @@ type Summary struct {
 
 	// Copies is what was billed for series that look like copies of others.
 	Copies Finding
+
+	// Doubts are ordered by namespace, class and cause. The rows have the lowest reading.
+	Doubts []Doubt
 }
 
 // A Finding is an amount in the unit of [Row.Total], and the series that it comes from.
@@ -98,10 +105,11 @@ type table struct {
 	checker    *Checker
 	keys       map[Key]*Key
 	summary    Summary
+	doubts     doubts
 }
 
 func newTable(d *Definition, w Window, spool Spool) table {
-	return table{store: store{spool: spool}, start: w.Start.UnixMilli(), end: w.End().UnixMilli(), checker: NewChecker(d), keys: map[Key]*Key{}}
+	return table{store: store{spool: spool}, start: w.Start.UnixMilli(), end: w.End().UnixMilli(), checker: NewChecker(d), keys: map[Key]*Key{}, doubts: doubts{}}
 }
 
 func (t *table) intern(k Key) *Key {
@@ -142,6 +150,7 @@ func rows[T any](t *table, items []T, key func(T) *Key, add func(T, *Row) error,
 		row = Row{}
 	}
 	t.summary.Series = t.checker.series
+	t.summary.Doubts = t.doubts.sorted()
 	return t.summary, nil
 }
 

@@ -7,6 +7,7 @@
 package series
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -81,7 +82,13 @@ type Definition struct {
 	HealthQuery    string
 	StartTimeQuery string
 	IgnoreLabels   []string
+	DistinctLabels []string
+	NamespaceLabel string // Empty means the constant NamespaceLabel.
+	SubtractQuery  string
 }
+
+// Owner returns the label that names the namespace which a series is billed to.
+func (d *Definition) Owner() string { return cmp.Or(d.NamespaceLabel, NamespaceLabel) }
 
 // SumPerUnit returns how much of a sum of minutes makes one unit.
 func (d *Definition) SumPerUnit() decimal.Decimal {
