@@ -8,39 +8,101 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/spool"
 	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
-// gapBatch is the number of counters whose earlier samples one selector searches for.
-const gapBatch = 200
+const (
+	// gapBatch is the number of counters whose earlier samples one selector searches for.
+	gapBatch = 200
 
-func (m *Meter) selector() (series.Selector, error) {
-	selector, err := series.ParseSelector(m.Query)
-	if err != nil {
-		return selector, fmt.Errorf("spec.prometheus.query: %w", err)
-	}
-	return selector, nil
-}
+	// maxSelectorBytes keeps a search within VictoriaMetrics' default limit of 16 kB for a query.
+	maxSelectorBytes = 8 << 10
+)
 
-func (m *Meter) counters(ctx context.Context, w series.Window, samples series.Spool) (*series.Counters, error) {
-	selector, err := m.selector()
+// counterUsage measures a Counter, less its subtractQuery.
+func (m *Meter) counterUsage(ctx context.Context, w series.Window, carried map[series.Key]decimal.Decimal, yield func(*series.Row) error) (series.Summary, error) {
+	counters, closeSpool, err := m.readCounters(ctx, w, "query", m.Query)
 	if err != nil {
-		return nil, err
+		return series.Summary{}, err
 	}
-	c := series.NewCounters(m.Definition, selector, w, samples)
-	if expr := m.StartTimes(selector); expr != "" {
-		end := w.End().Add(series.Lead - 1).Truncate(series.Lead)
-		q := prometheus.Query{Expr: expr, Start: w.Start, End: end, Step: series.Lead, Limit: series.MaxStarts}
-		if err := m.each(ctx, "startTimeQuery", q, c.AddStart); err != nil {
-			return nil, err
+	defer closeSpool()
+	for key, amount := range carried {
+		if err := counters.Carry(key, amount); err != nil {
+			return series.Summary{}, err
 		}
 	}
-	if err := m.each(ctx, "query", raw(selector, w.Start, w.End()), c.Add); err != nil {
-		return nil, err
+	if m.SubtractQuery == "" {
+		return counters.Rows(yield)
 	}
-	return c, c.Gaps(gapBatch, func(gaps []series.Labels) error { return m.searchEarlier(ctx, c, selector.Narrow(gaps), w.Start) })
+	subtracted, closeSpool, err := m.readCounters(ctx, w, "subtractQuery", m.SubtractQuery)
+	if err != nil {
+		return series.Summary{}, err
+	}
+	defer closeSpool()
+	return counters.RowsLess(subtracted, yield)
+}
+
+// A counterReader reads the samples of one selector for a window.
+type counterReader struct {
+	*series.Counters
+
+	meter    *Meter
+	field    string
+	selector series.Selector
+	window   series.Window
+}
+
+func (m *Meter) readCounters(ctx context.Context, w series.Window, field, query string) (c *series.Counters, closeSpool func(), err error) {
+	selector, err := series.ParseSelector(query)
+	if err != nil {
+		return nil, nil, fmt.Errorf("spec.prometheus.%s: %w", field, err)
+	}
+	samples, err := spool.New(spoolBuffer)
+	if err != nil {
+		return nil, nil, err
+	}
+	r := counterReader{Counters: series.NewCounters(m.Definition, selector, w, samples), meter: m, field: field, selector: selector, window: w}
+	if err := r.read(ctx); err != nil {
+		samples.Close()
+		return nil, nil, err
+	}
+	return r.Counters, samples.Close, nil
+}
+
+func (r *counterReader) read(ctx context.Context) error {
+	end := r.window.EvidenceEnd()
+	if expr := r.meter.StartTimes(r.selector); expr != "" {
+		q := prometheus.Query{Expr: expr, Start: r.window.Start, End: end.Add(series.Lead - 1).Truncate(series.Lead), Step: series.Lead, Limit: series.MaxStarts}
+		if err := r.meter.each(ctx, "startTimeQuery", q, r.AddStart); err != nil {
+			return err
+		}
+	}
+	if err := r.meter.each(ctx, r.field, raw(r.selector, r.window.Start, end), r.Add); err != nil {
+		return err
+	}
+	if err := r.Gaps(gapBatch, r.narrowed(func(s series.Selector) error { return r.searchEarlier(ctx, s) })); err != nil {
+		return err
+	}
+	return r.Devices(gapBatch, r.narrowed(func(s series.Selector) error { return r.meter.each(ctx, r.field, r.hourly(s), r.AddHolder) }))
+}
+
+// narrowed returns a function that calls search with selectors for the given series.
+func (r *counterReader) narrowed(search func(series.Selector) error) func([]series.Labels) error {
+	return func(batch []series.Labels) error {
+		s := r.selector.Narrow(batch)
+		if len(batch) == 1 || len(s.String()) <= max(maxSelectorBytes, len(r.selector.String())+maxSelectorBytes/2) {
+			return search(s)
+		}
+		half := len(batch) / 2
+		if err := r.narrowed(search)(batch[:half]); err != nil {
+			return err
+		}
+		return r.narrowed(search)(batch[half:])
+	}
 }
 
 // raw returns the query for the samples from series.Lead before start until end. Releases
@@ -50,43 +112,44 @@ func raw(s series.Selector, start, end time.Time) prometheus.Query {
 	return prometheus.Query{Expr: s.String() + "[" + strconv.Itoa(seconds) + "s]", End: end, Raw: true, Limit: series.MaxRead}
 }
 
+// hourly returns the query for the last value of each series in the hours before the window.
+func (r *counterReader) hourly(s series.Selector) prometheus.Query {
+	start := r.window.Start
+	return prometheus.Query{Expr: "last_over_time(" + s.String() + "[1h])", Start: start.Add(hour.Length - series.Lookback), End: start, Step: hour.Length}
+}
+
 // searchEarlier finds the hours in which counters were last seen, and reads only those.
 // For counters that are new, that is a single request with an empty result.
-func (m *Meter) searchEarlier(ctx context.Context, c *series.Counters, s series.Selector, start time.Time) error {
+func (r *counterReader) searchEarlier(ctx context.Context, s series.Selector) error {
 	ends := map[int64]bool{}
-	q := prometheus.Query{Expr: "last_over_time(" + s.String() + "[1h])", Start: start.Add(hour.Length - series.Lookback), End: start, Step: hour.Length}
-	err := m.each(ctx, "query", q, func(found *series.Series) error {
-		if !c.Lacks(found.Labels) {
-			return nil
-		}
-		// The last range can have just the sample at start, which is not earlier.
-		for _, sample := range found.Samples[max(len(found.Samples)-2, 0):] {
-			ends[sample.At] = true
-		}
-		for _, sample := range found.Invalid {
-			ends[sample.At] = true
+	err := r.meter.each(ctx, r.field, r.hourly(s), func(found *series.Series) error {
+		for _, end := range r.HoursToRead(found) {
+			ends[end] = true
 		}
 		return nil
 	})
-	for _, at := range slices.Backward(slices.Sorted(maps.Keys(ends))) {
-		if err != nil {
-			break
-		}
-		end := time.UnixMilli(at)
-		err = c.AddEarlier(func(add func(*series.Series) error) error {
-			return m.each(ctx, "query", raw(s, end.Add(-hour.Length), end), add)
-		})
+	if err != nil {
+		return err
 	}
-	return err
+	for _, at := range slices.Backward(slices.Sorted(maps.Keys(ends))) {
+		end := time.UnixMilli(at)
+		err := r.AddEarlier(func(add func(*series.Series) error) error {
+			return r.meter.each(ctx, r.field, raw(s, end.Add(-hour.Length), end), add)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // SampleCounts returns how many samples Prometheus has of a Counter in each hour from first
 // to last, by Unix time. A count that has grown reveals late samples. It returns nil if the
 // selector has no metric name, because Prometheus cannot count such series together.
 func (m *Meter) SampleCounts(ctx context.Context, first, last time.Time) (map[int64]int64, error) {
-	selector, err := m.selector()
+	selector, err := series.ParseSelector(m.Query)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("spec.prometheus.query: %w", err)
 	}
 	if selector.Metric() == "" {
 		return nil, nil //nolint:nilnil // Nil means that the counts are unknown.

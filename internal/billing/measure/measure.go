@@ -39,24 +39,14 @@ func (m *Meter) Usage(ctx context.Context, w series.Window, carried map[series.K
 	if w.Minutes == 0 {
 		return series.Summary{}, nil
 	}
+	if m.Kind == meter.Counter {
+		return m.counterUsage(ctx, w, carried, yield)
+	}
 	samples, err := spool.New(spoolBuffer)
 	if err != nil {
 		return series.Summary{}, err
 	}
 	defer samples.Close()
-
-	if m.Kind == meter.Counter {
-		counters, err := m.counters(ctx, w, samples)
-		if err != nil {
-			return series.Summary{}, err
-		}
-		for key, amount := range carried {
-			if err := counters.Carry(key, amount); err != nil {
-				return series.Summary{}, err
-			}
-		}
-		return counters.Rows(yield)
-	}
 
 	gauges := series.NewGauges(m.Definition, w, samples)
 	q := eachMinute(m.Query, w)

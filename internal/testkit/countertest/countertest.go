@@ -14,6 +14,7 @@ type Sample struct {
 	Arrival time.Time // When Prometheus has it.
 	Milli   int64
 	Started time.Time // Of the process.
+	Stale   bool      // The scrape failed, so there is a staleness marker instead.
 }
 
 // A Series is what one scraper saw of a workload.
@@ -31,6 +32,11 @@ type Workload struct {
 	// thousandths. No sample shows more.
 	Observed int64
 
+	// Interval is the consumption in a minute, the longest scrape interval, and Consumed the total.
+	Interval, Consumed int64
+
+	Faults []Fault
+
 	// HasStart says that the start times are exported. Replicas differ in the label "replica".
 	HasStart, Resets, Gaps, Replicas, Relabelled, Late bool
 }
@@ -39,8 +45,8 @@ type Workload struct {
 func (w *Workload) Certain() bool { return w.HasStart && !w.Relabelled && (!w.Resets || !w.Gaps) }
 
 func (w *Workload) String() string {
-	return fmt.Sprintf("%s (start times %t, resets %t, gaps %t, replicas %t, relabelled %t, late %t)",
-		w.Namespace, w.HasStart, w.Resets, w.Gaps, w.Replicas, w.Relabelled, w.Late)
+	return fmt.Sprintf("%s (start times %t, resets %t, gaps %t, replicas %t, relabelled %t, late %t, faults %q)",
+		w.Namespace, w.HasStart, w.Resets, w.Gaps, w.Replicas, w.Relabelled, w.Late, w.Faults)
 }
 
 type generator struct {
@@ -87,6 +93,8 @@ func New(seed uint64, first time.Time, hours int) *Workload {
 	if w.Replicas {
 		g.scrape(w, "b", g.between(0, 6*time.Second)-3*time.Second, relabelAt)
 	}
+	w.Interval = 60 * g.rate
+	w.Consumed = g.rate * int64(g.died.Sub(g.born)/time.Second)
 	for _, milli := range g.observed {
 		w.Observed += milli
 	}

@@ -232,6 +232,18 @@ func (d Decimal) Mul(e Decimal) Decimal {
 	return canonical(new(big.Int).Mul(d.coefficient(), e.coefficient()), d.exponent+e.exponent)
 }
 
+// Float64 returns an approximation, for heuristics only.
+func (d Decimal) Float64() float64 {
+	if d.large != nil {
+		value, _ := d.Rat().Float64()
+		return value
+	}
+	return float64(d.small) / math.Pow10(int(-d.exponent))
+}
+
+// IsWhole reports whether d has no fraction.
+func (d Decimal) IsWhole() bool { return d.exponent == 0 }
+
 // Rat returns the number as a rational.
 func (d Decimal) Rat() *big.Rat {
 	return new(big.Rat).SetFrac(d.coefficient(), power(-d.exponent))

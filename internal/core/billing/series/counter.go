@@ -2,6 +2,7 @@ package series
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -19,26 +20,29 @@ const (
 
 	maxCopies = 100
 
-	leadMillis = int64(Lead / time.Millisecond)
+	// longStep is the distance from which both of two samples are stored, in milliseconds.
+	longStep = 40_000
 )
 
-// Counters computes the increases of counters in an hour. Call AddStart for all start
-// times, then Add for the samples from [Lead] before the hour on, then AddEarlier for the
-// counters that Gaps returns, and finally Rows.
+// Counters computes the increases of counters in an hour. Call AddStart for all start times,
+// then Add for the samples from [Lead] before the hour to [Window.EvidenceEnd], then AddEarlier
+// for the counters of Gaps and AddHolder for those of Devices, and finally Rows.
 type Counters struct {
 	table
 	startTimes
 
-	cAdvisor bool
-	ignored  []string
+	cAdvisor          bool
+	ignored, distinct []string
 
-	all     []*counter // In the order of the result.
-	byID    map[digest]*counter
-	read    int
-	scratch struct {
-		labels  Labels
-		samples []Sample
-		merged  []copySample
+	all           []*counter // In the order of the result.
+	byID          map[digest]*counter
+	read, holders int
+	tenures       tenures
+	leftOut       map[share]decimal.Decimal // What is uncounted or at stake.
+	scratch       struct {
+		labels        Labels
+		samples, kept []Sample
+		merged        []copySample
 	}
 }
 
@@ -46,15 +50,23 @@ type Counters struct {
 type counter struct {
 	key         *Key
 	parts       []part
-	first, last int64 // The times of its first and last sample.
-	anchored    bool  // The counter's value at the start of the hour is known.
-	labels      span  // Its identifying labels; not stored if it was anchored when first seen.
-	carried     bool  // It only holds an increase that the previous hour missed; see Carry.
+	first, last int64 // The times of its first sample, and of the last before the end of the hour.
+	resumed     int64 // The time of its first sample since the start of the lead.
+	labels      span  // Its identifying labels, if it may need earlier samples.
 	order       int
 
-	starts                                 *starts // Nil if unknown.
-	family, shape, name, cgroup, container uint64  // Hashes; zero for a missing label.
-	fromZero                               bool    // It started at zero, so its first sample is an increase.
+	lowest, lastValue float64 // Among the samples that were added first.
+
+	starts                         *starts // Nil if unknown.
+	kin                            kin
+	shape, name, cgroup, container uint64        // Hashes; zero for a missing label.
+	merged                         *mergedCopies // Nil unless it includes undeclared copies.
+
+	anchored  bool // The counter's value at the start of the hour is known.
+	returned  bool // That value is from before the lead.
+	irregular bool // It has a fall or an outlier, which earlier samples can explain.
+	carried   bool // It only holds an increase that the previous hour missed; see Carry.
+	fromZero  bool // It started at zero, so its first sample is an increase.
 }
 
 // A part holds samples of one copy of a counter.
@@ -67,7 +79,7 @@ type part struct {
 func NewCounters(d *Definition, s Selector, w Window, spool Spool) *Counters {
 	return &Counters{
 		table: newTable(d, w, spool), cAdvisor: s.cAdvisor(), ignored: slices.Concat(replicaLabels, d.IgnoreLabels),
-		byID: map[digest]*counter{},
+		distinct: d.DistinctLabels, byID: map[digest]*counter{}, tenures: tenures{}, leftOut: map[share]decimal.Decimal{},
 	}
 }
 
@@ -77,45 +89,83 @@ func (c *Counters) Add(s *Series) error {
 	if c.read > MaxRead {
 		return errTooManySeries
 	}
-	s.Samples = between(s.Samples, c.start-leadMillis, c.end)
-	s.Invalid = slices.DeleteFunc(s.Invalid, func(bad InvalidSample) bool { return bad.At < c.start || bad.At >= c.end })
-	inHour := len(between(s.Samples, c.start, c.end))
-	if inHour+len(s.Invalid) > 0 {
-		if _, err := c.checker.Admit(s, c.start); err != nil {
-			return err
-		}
+	s.Samples = between(s.Samples, c.start-leadMillis, c.evidenceEnd+1)
+	admitted, err := c.admit(s)
+	if err != nil {
+		return err
 	}
-	if len(s.Samples) == 0 {
+	beforeEnd := between(s.Samples, 0, c.end)
+	if !admitted || len(beforeEnd) == 0 {
 		return nil
 	}
-	c.summary.Samples += int64(inHour)
 
-	// A sample before the hour gives the starting value only if it is at least maxSkew into the
-	// lead. Otherwise another copy could have a higher sample just before the lead, which was not
-	// read.
-	anchored := len(between(s.Samples, c.start-leadMillis+maxSkew, c.start)) > 0
 	id, labels := c.identify(s.Labels)
 	one := c.byID[id]
 	if one == nil {
-		one = &counter{
-			key: c.intern(c.checker.key(labels)), first: s.Samples[0].At, order: len(c.all), starts: c.match(labels),
-			family: familyOf(labels), shape: shapeOf(labels),
-			name: hashText(labels.Get(NameLabel)), cgroup: hashText(labels.Get("id")), container: hashText(labels.Get("container")),
-		}
-		if !anchored {
-			var err error
-			if one.labels, err = c.putLabels(labels); err != nil {
-				return err
-			}
-		}
+		one = c.newCounter(labels, s.Samples[0])
 		c.byID[id] = one
 		c.all = append(c.all, one)
 	}
 	if len(one.parts) >= maxCopies {
 		return fmt.Errorf("%w: series %s has more than %d copies; remove the labels that tell counters apart from ignoreLabels", ErrLimit, labels, maxCopies)
 	}
-	one.anchored = one.anchored || anchored
+	last := beforeEnd[len(beforeEnd)-1]
+	one.last = max(one.last, last.At)
+	one.lastValue = max(one.lastValue, last.Value.Float64())
+
+	// A sample before the hour gives the starting value only if it is at least maxSkew into the
+	// lead. Otherwise another copy could have a higher sample just before the lead, which was not
+	// read.
+	one.anchored = one.anchored || len(between(s.Samples, c.start-leadMillis+maxSkew, c.start)) > 0
+	one.irregular = one.irregular || hasFall(s.Samples) || hasOutlier(s.Samples)
+	if c.wantsEarlier(one) && one.labels == (span{}) {
+		if one.labels, err = c.putLabels(c.searchable(labels)); err != nil {
+			return err
+		}
+	}
+	if one.kin.device != 0 {
+		c.tenures.add(one, s.Samples, c.end-minuteMillis)
+	}
 	return c.addPart(one, s)
+}
+
+// admit checks a series that has samples in the hour. It returns false if the series cannot be billed.
+func (c *Counters) admit(s *Series) (bool, error) {
+	s.dropStaleMarkers()
+	s.Invalid = slices.DeleteFunc(s.Invalid, func(bad InvalidSample) bool { return !c.inHour(bad.At) })
+	inHour := between(s.Samples, c.start, c.end)
+	if len(inHour)+len(s.Invalid) == 0 {
+		return true, nil
+	}
+	key, err := c.checker.admitLabels(s.Labels)
+	if errors.Is(err, ErrLimit) {
+		return false, err
+	}
+	if err != nil {
+		c.doubtLabels(key, err, rises(between(s.Samples, 0, c.end), c.start))
+		return false, nil
+	}
+	c.doubtValues(key, s)
+	c.summary.Samples += int64(len(inHour))
+	return true, nil
+}
+
+// rises returns the sum of the steps upward that end at or after from.
+func rises(samples []Sample, from int64) (sum decimal.Decimal) {
+	for i := 1; i < len(samples); i++ {
+		if samples[i].At >= from && !fallsAt(samples, i) {
+			sum = sum.Add(samples[i].Value.Sub(samples[i-1].Value))
+		}
+	}
+	return sum
+}
+
+func (c *Counters) newCounter(identifying Labels, first Sample) *counter {
+	return &counter{
+		key: c.intern(c.checker.key(identifying)), first: first.At, resumed: first.At, lowest: first.Value.Float64(), order: len(c.all),
+		starts: c.match(identifying), kin: c.kinOf(identifying), shape: shapeOf(identifying),
+		name: hashText(identifying.Get(NameLabel)), cgroup: hashText(identifying.Get("id")), container: hashText(identifying.Get("container")),
+	}
 }
 
 func (c *Counters) identify(ls Labels) (digest, Labels) {
@@ -123,22 +173,22 @@ func (c *Counters) identify(ls Labels) (digest, Labels) {
 	return digestOf(c.scratch.labels), c.scratch.labels
 }
 
-// addPart stores the samples that can affect a minute's sum: the first, the last of each
-// minute, and those around a reset.
+// addPart stores the samples of a series. If it never falls, that is only those that can affect
+// the result: the first, the last of each minute, the ends of gaps and the last step.
 func (c *Counters) addPart(one *counter, s *Series) error {
 	all := s.Samples
-	kept := c.scratch.samples[:0]
 	one.first = min(one.first, all[0].At)
-	one.last = max(one.last, all[len(all)-1].At)
-	fell := true
-	for i, sample := range all {
-		falls := i+1 == len(all) || all[i+1].Value.Cmp(sample.Value) < 0
-		if fell || falls || all[i+1].At/minuteMillis != sample.At/minuteMillis {
-			kept = append(kept, sample)
+	kept := all
+	if !hasFall(all) {
+		kept = c.scratch.samples[:0]
+		for i, sample := range all {
+			if i == 0 || i+2 >= len(all) || all[i+1].At/minuteMillis != sample.At/minuteMillis ||
+				sample.At-all[i-1].At > longStep || all[i+1].At-sample.At > longStep {
+				kept = append(kept, sample)
+			}
 		}
-		fell = falls
+		c.scratch.samples = kept
 	}
-	c.scratch.samples = kept
 	at, err := c.putSamples(kept)
 	one.parts = append(one.parts, part{digestOf(s.Labels)[0], at})
 	return err
@@ -153,58 +203,6 @@ func between(samples []Sample, from, to int64) []Sample {
 	return samples[index(from):index(to)]
 }
 
-// Gaps calls visit with the identifying labels of the counters that lack a recent sample
-// before the hour, at most size at a time.
-func (c *Counters) Gaps(size int, visit func([]Labels) error) error {
-	gaps := slices.DeleteFunc(slices.Clone(c.all), func(one *counter) bool { return !one.hasGap(c.start) })
-	for batch := range slices.Chunk(gaps, size) {
-		labels := make([]Labels, len(batch))
-		for i, one := range batch {
-			var err error
-			if labels[i], err = c.labels(one.labels); err != nil {
-				return err
-			}
-		}
-		if err := visit(labels); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (one *counter) hasGap(start int64) bool { return !one.anchored && one.last >= start }
-
-// Lacks reports whether a series is a copy of a counter that still lacks earlier samples.
-func (c *Counters) Lacks(ls Labels) bool {
-	id, _ := c.identify(ls)
-	one := c.byID[id]
-	return one != nil && one.hasGap(c.start)
-}
-
-// AddEarlier adds the result of a search for samples before the hour. each must call add for every
-// series in the result. Search the most recent period first: a counter that is found has its
-// starting value, and later searches ignore it.
-func (c *Counters) AddEarlier(each func(add func(*Series) error) error) error {
-	var found []*counter
-	err := each(func(s *Series) error {
-		id, _ := c.identify(s.Labels)
-		one := c.byID[id]
-		s.Samples = between(s.Samples, 0, c.start)
-		if one == nil || !one.hasGap(c.start) || len(s.Samples) == 0 {
-			return nil
-		}
-		found = append(found, one)
-		if len(found) > MaxRead {
-			return errTooManySeries
-		}
-		return c.addPart(one, s)
-	})
-	for _, one := range found {
-		one.anchored = true
-	}
-	return err
-}
-
 // Carry adds an increase that the previous hour missed to the first minute.
 func (c *Counters) Carry(k Key, amount decimal.Decimal) error {
 	at, err := c.putSamples([]Sample{{Value: amount}})
@@ -217,46 +215,93 @@ func (c *Counters) Carry(k Key, amount decimal.Decimal) error {
 func (c *Counters) Rows(yield func(*Row) error) (Summary, error) {
 	c.judgeFirstSamples()
 	c.byID = nil
-
-	// Only adjacent counters are compared to find copies.
-	slices.SortStableFunc(c.all, func(a, b *counter) int { return cmp.Compare(a.family, b.family) })
-	var previous profile
-	return rows(&c.table, c.all, func(one *counter) *Key { return one.key }, func(one *counter, row *Row) error {
-		samples, err := c.merge(one)
-		if err != nil {
-			return fmt.Errorf("cannot read the samples of %s again: %w", one.key, err)
-		}
-		if one.carried {
-			row.Carried = row.Carried.Add(samples[0].Value)
-			row.Minutes[0] = row.Minutes[0].Add(samples[0].Value)
-			return nil
-		}
-		w := walk{counter: one, start: c.start}
-		w.run(samples)
-		for i := range w.minutes {
-			row.Minutes[i] = row.Minutes[i].Add(w.minutes[i])
-		}
-		c.summary.Uncounted.Add(Finding{w.uncounted, 1, *one.key})
-
-		current := profile{family: one.family, level: w.level, minutes: w.minutes}
-		c.summary.Copies.Add(Finding{current.copied(&previous), 1, *one.key})
-		previous = current
-		return nil
-	}, yield)
+	c.tenures.sort()
+	if err := c.mergeUndeclaredCopies(); err != nil {
+		return Summary{}, err
+	}
+	return rows(&c.table, c.all, func(one *counter) *Key { return one.key }, c.addTo, yield)
 }
 
-// merge returns the samples of all copies by time. The slice is reused.
-func (c *Counters) merge(one *counter) ([]copySample, error) {
+func (c *Counters) addTo(one *counter, row *Row) error {
+	if one.carried {
+		return c.eachSample(one.parts[0].samples, func(s Sample) {
+			row.Carried = row.Carried.Add(s.Value)
+			row.Minutes[0] = row.Minutes[0].Add(s.Value)
+		})
+	}
+	w, err := c.walk(one, nil)
+	if err != nil {
+		return err
+	}
+	for i := range w.minutes {
+		row.Minutes[i] = row.Minutes[i].Add(w.minutes[i])
+	}
+	if one.merged != nil {
+		w.reportCopies()
+	}
+	c.summary.Uncounted.Add(Finding{w.uncounted, 1, *one.key})
+	leftOut := w.uncounted
+	for _, d := range w.doubts {
+		d.Namespace = one.key.Namespace
+		d.Class = one.key.Class
+		d.Detail = fmt.Sprintf("a series of %.200q %s", one.key, d.Detail)
+		c.doubts.add(d)
+		leftOut = leftOut.Add(d.AtStake)
+	}
+	if leftOut.Sign() > 0 {
+		c.leftOut[one.key.share()] = c.leftOut[one.key.share()].Add(leftOut)
+	}
+	return nil
+}
+
+// walk screens each copy of a counter and adds up their merged samples.
+func (c *Counters) walk(one *counter, p *profile) (walk, error) {
+	w := walk{counter: one, start: c.start, profile: p}
+	hasCopies := slices.ContainsFunc(one.parts, func(other part) bool { return other.copy != one.parts[0].copy })
 	merged := c.scratch.merged[:0]
-	for _, p := range one.parts {
-		first := slices.IndexFunc(one.parts, func(other part) bool { return other.copy == p.copy })
-		if err := c.eachSample(p.samples, func(s Sample) { merged = append(merged, copySample{s, first}) }); err != nil {
-			return nil, err
+	for i, current := range one.parts {
+		if slices.ContainsFunc(one.parts[:i], func(other part) bool { return other.copy == current.copy }) {
+			continue
+		}
+		samples, err := c.samplesOf(one, current.copy)
+		if err != nil {
+			return walk{}, fmt.Errorf("cannot read the samples of %s again: %w", one.key, err)
+		}
+		s := screen{bounds: c.bounds, samples: samples, starts: one.starts, hasCopies: hasCopies, kept: c.scratch.kept[:0]}
+		s.run()
+		c.scratch.kept = s.kept
+		w.uncounted = w.uncounted.Add(s.uncounted)
+		if s.doubt.Cause != "" {
+			w.doubts = append(w.doubts, s.doubt)
+		}
+		for _, sample := range between(s.kept, 0, c.end) {
+			merged = append(merged, copySample{Sample: sample, copy: i, rebased: s.rebased[sample.At]})
 		}
 	}
-	if len(one.parts) > 1 {
+	if hasCopies {
 		slices.SortStableFunc(merged, func(a, b copySample) int { return cmp.Compare(a.At, b.At) })
 	}
 	c.scratch.merged = merged
-	return merged, nil
+	c.tenures.rebaseLent(one, merged)
+	w.run(merged)
+	return w, nil
+}
+
+// samplesOf returns the samples of one copy by time. The slice is reused.
+func (c *Counters) samplesOf(one *counter, id uint64) ([]Sample, error) {
+	samples := c.scratch.samples[:0]
+	for _, p := range one.parts {
+		if p.copy != id {
+			continue
+		}
+		if err := c.eachSample(p.samples, func(s Sample) { samples = append(samples, s) }); err != nil {
+			return nil, err
+		}
+	}
+	c.scratch.samples = samples
+	if len(one.parts) == 1 {
+		return samples, nil
+	}
+	slices.SortStableFunc(samples, func(a, b Sample) int { return cmp.Compare(a.At, b.At) })
+	return slices.CompactFunc(samples, func(a, b Sample) bool { return a.At == b.At }), nil
 }

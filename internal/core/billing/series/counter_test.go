@@ -2,7 +2,6 @@ package series_test
 
 import (
 	"flag"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -77,53 +76,73 @@ func TestCounters(t *testing.T) {
 	}
 }
 
-func TestUndeclaredCopiesAreReported(t *testing.T) {
-	line := func(labels string, base int) string {
-		for minute := -1; minute < 60; minute++ {
-			labels += fmt.Sprintf(" %dm:%d", minute, base+10*minute)
+const seededHours = 4
+
+// measureWorkload measures each hour on its own. It returns what they bill, and what they report
+// as uncounted or at stake.
+func measureWorkload(t *testing.T, w *countertest.Workload) (billed, reported decimal.Decimal) {
+	t.Helper()
+	var samples, starts []series.Series
+	for _, s := range w.Series {
+		var counter series.Series
+		for _, name := range slices.Sorted(maps.Keys(s.Labels)) {
+			counter.Labels = append(counter.Labels, series.Label{Name: name, Value: s.Labels[name]})
 		}
-		return "namespace=a," + labels
+		start := series.Series{Labels: counter.Labels}
+		for _, sample := range s.Samples {
+			at := sample.Time.UnixMilli()
+			if sample.Stale {
+				counter.Invalid = append(counter.Invalid, series.InvalidSample{At: at, Text: "NaN"})
+				continue
+			}
+			counter.Samples = append(counter.Samples, series.Sample{At: at, Value: decimal.FromMicros(sample.Milli * 1000)})
+			start.Samples = append(start.Samples, series.Sample{At: at, Value: decimal.FromInt(sample.Started.Unix())})
+		}
+		samples = append(samples, counter)
+		if w.HasStart {
+			starts = append(starts, start)
+		}
 	}
-	for second, want := range map[string]string{line("replica=y", 103): "600", line("replica=y", 5000): "0", line("code=500", 100): "0"} {
-		_, summary, err := count(t, series.Definition{Query: "x"}, wholeHour(0), parse(t, line("replica=x", 100), second), nil)
-		if got := summary.Copies.Amount.String(); err != nil || got != want {
-			t.Errorf("%.40s: got copies of %s and error %v, want %s", second, got, err, want)
+	for n := range seededHours {
+		_, summary, err := count(t, series.Definition{Query: "x", IgnoreLabels: []string{"replica"}}, wholeHour(n), samples, starts)
+		must(t, err)
+		billed = billed.Add(summary.Total)
+		reported = reported.Add(summary.Uncounted.Amount)
+		for _, d := range summary.Doubts {
+			reported = reported.Add(d.AtStake).Add(decimal.FromMicros(int64(d.UnknownMinutes) * w.Interval * 1000))
+			if len(w.Faults) == 0 {
+				t.Errorf("%s: got the doubt %+v", w, d)
+			}
+		}
+	}
+	return billed, reported
+}
+
+// Together, the hours must bill no unit twice, and report each that they do not bill.
+func TestEveryUnitIsBilledOnceOrReported(t *testing.T) {
+	for seed := range *seeds {
+		w := countertest.New(seed, ten, seededHours)
+		billed, reported := measureWorkload(t, w)
+		observed := decimal.FromMicros(w.Observed * 1000)
+		if billed.Cmp(observed) > 0 || billed.Add(reported).Cmp(observed) < 0 || w.Certain() && (!billed.Equal(observed) || reported.Sign() > 0) {
+			t.Errorf("%s: billed %s and reported %s of %s", w, billed, reported, observed)
 		}
 	}
 }
 
-// Each hour is measured on its own. Together they must bill no unit twice, and report each
-// that they do not bill.
-func TestEveryUnitIsBilledOnceOrReported(t *testing.T) {
-	const hours = 4
-	for seed := range *seeds {
-		w := countertest.New(seed, ten, hours)
-		var samples, starts []series.Series
-		for _, s := range w.Series {
-			var counter, start series.Series
-			for _, name := range slices.Sorted(maps.Keys(s.Labels)) {
-				counter.Labels = append(counter.Labels, series.Label{Name: name, Value: s.Labels[name]})
-			}
-			start.Labels = counter.Labels
-			for _, sample := range s.Samples {
-				at := sample.Time.UnixMilli()
-				counter.Samples = append(counter.Samples, series.Sample{At: at, Value: decimal.FromMicros(sample.Milli * 1000)})
-				start.Samples = append(start.Samples, series.Sample{At: at, Value: decimal.FromInt(sample.Started.Unix())})
-			}
-			if samples = append(samples, counter); w.HasStart {
-				starts = append(starts, start)
-			}
+// A fault can hide the end of a process, so the shortfall is measured against the samples that
+// are left intact.
+func TestFaultsNeverRaiseTheBill(t *testing.T) {
+	for seed := range *seeds * 3 {
+		w := countertest.New(seed, ten, seededHours)
+		for n := range 1 + seed%2 {
+			w.Spoil(seed+n, countertest.Faults[(seed/2+n*(seed/14))%uint64(len(countertest.Faults))])
 		}
-
-		var billed, reported decimal.Decimal
-		for n := range hours {
-			_, summary, err := count(t, series.Definition{Query: "x", IgnoreLabels: []string{"replica"}}, wholeHour(n), samples, starts)
-			must(t, err)
-			billed, reported = billed.Add(summary.Total), reported.Add(summary.Uncounted.Amount)
-		}
-		observed := decimal.FromMicros(w.Observed * 1000)
-		if billed.Cmp(observed) > 0 || billed.Add(reported).Cmp(observed) < 0 || w.Certain() && (!billed.Equal(observed) || reported.Sign() > 0) {
-			t.Errorf("%s: billed %s and reported %s of %s", w, billed, reported, observed)
+		billed, reported := measureWorkload(t, w)
+		consumed := decimal.FromMicros(w.Consumed * 1000)
+		least := decimal.FromMicros((w.Shown() - int64(len(w.Series))*w.Interval) * 1000)
+		if billed.Cmp(consumed) > 0 || billed.Add(reported).Cmp(least) < 0 {
+			t.Errorf("%s: billed %s and reported %s, want %s to %s", w, billed, reported, least, consumed)
 		}
 	}
 }

@@ -16,12 +16,12 @@ func (d *Definition) Quantity(sum decimal.Decimal) string {
 
 // DescribeUncounted explains [Summary.Uncounted].
 func (d *Definition) DescribeUncounted(f Finding, unit string) string {
-	return fmt.Sprintf("up to %s %s of %d series, such as of %.200q, are not counted because their counters are not known to have started from zero. "+
-		"For new counters, set startTimeQuery; for relabelled ones, list the changed labels in ignoreLabels", d.Quantity(f.Amount), unit, f.Series, f.Example)
+	return fmt.Sprintf("up to %s %s of %d series, such as of %.200q, are not counted because the samples do not prove them. "+
+		"For new and restarted counters, set startTimeQuery; for replicas and relabelled ones, list the labels in ignoreLabels", d.Quantity(f.Amount), unit, f.Series, f.Example)
 }
 
 // DescribeCopies explains [Summary.Copies].
 func (d *Definition) DescribeCopies(f Finding, unit string) string {
-	return fmt.Sprintf("%s %s of %d series, such as of %.200q, may be counted twice: they follow series that differ only in how they were scraped. "+
+	return fmt.Sprintf("%s %s of %d series, such as of %.200q, may be counted twice: they follow series of another instance. "+
 		"If they are copies, select one in the query, or list the differing labels in ignoreLabels", d.Quantity(f.Amount), unit, f.Series, f.Example)
 }

@@ -1,8 +1,11 @@
 package series
 
 import (
+	"errors"
 	"fmt"
 	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // Gauges adds up the result of a gauge's query, evaluated at the end of each minute.
@@ -24,10 +27,19 @@ func NewGauges(d *Definition, w Window, spool Spool) *Gauges {
 
 // Add adds one series of the result.
 func (g *Gauges) Add(s *Series) error {
-	key, err := g.checker.Admit(s, g.start)
-	if err != nil {
+	key, err := g.checker.admitLabels(s.Labels)
+	if errors.Is(err, ErrLimit) {
 		return err
 	}
+	if err != nil {
+		var usage decimal.Decimal
+		for _, sample := range s.Samples {
+			usage = usage.Add(sample.Value)
+		}
+		g.doubtLabels(key, err, usage)
+		return nil
+	}
+	g.doubtValues(key, s)
 	for _, sample := range s.Samples {
 		if sample.At <= g.start || sample.At > g.end || (sample.At-g.start)%minuteMillis != 0 {
 			return fmt.Errorf("series %s has a value at %s, which was not requested; check the proxies in front of Prometheus",

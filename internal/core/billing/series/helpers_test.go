@@ -80,22 +80,68 @@ func each(all []series.Series, from, to time.Time, visit func(*series.Series) er
 	return nil
 }
 
-// count measures counters in the steps of the collector, and returns the rows as text.
-func count(t *testing.T, d series.Definition, w series.Window, samples, starts []series.Series) ([]string, series.Summary, error) {
+// read adds samples in the steps of the collector.
+func read(t *testing.T, d series.Definition, w series.Window, samples, starts []series.Series) (*series.Counters, error) {
 	t.Helper()
 	d.Kind = meter.Counter
 	selector, err := series.ParseSelector(d.Query)
 	must(t, err)
 	c := series.NewCounters(&d, selector, w, &memorySpool{})
-	must(t, each(starts, w.Start.Add(-series.Lead), w.End(), c.AddStart))
-	if err := each(samples, w.Start.Add(-series.Lead), w.End(), c.Add); err != nil {
+	must(t, each(starts, w.Start.Add(-series.Lead), w.EvidenceEnd(), c.AddStart))
+	if err := each(samples, w.Start.Add(-series.Lead), w.EvidenceEnd(), c.Add); err != nil {
+		return nil, err
+	}
+	must(t, c.Gaps(1000, func([]series.Labels) error { return readEarlier(c, w, samples) }))
+	must(t, c.Devices(1000, func([]series.Labels) error {
+		return each(lastOfEachHour(samples, w), w.Start.Add(-series.Lookback), w.Start, c.AddHolder)
+	}))
+	return c, nil
+}
+
+func readEarlier(c *series.Counters, w series.Window, samples []series.Series) error {
+	var ends []int64
+	for _, hourly := range lastOfEachHour(samples, w) {
+		ends = append(ends, c.HoursToRead(&hourly)...)
+	}
+	slices.Sort(ends)
+	for _, at := range slices.Backward(slices.Compact(ends)) {
+		end := time.UnixMilli(at)
+		err := c.AddEarlier(func(add func(*series.Series) error) error {
+			return each(samples, end.Add(-time.Hour-series.Lead), end, add)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lastOfEachHour evaluates last_over_time(…[1h]) at each full hour of the lookback.
+func lastOfEachHour(all []series.Series, w series.Window) (result []series.Series) {
+	for _, s := range all {
+		hourly := series.Series{Labels: s.Labels}
+		for _, sample := range s.Samples {
+			end := time.UnixMilli(sample.At - 1).Truncate(time.Hour).Add(time.Hour)
+			if end.After(w.Start) || !end.After(w.Start.Add(-series.Lookback)) {
+				continue
+			}
+			hourly.Samples = slices.DeleteFunc(hourly.Samples, func(s series.Sample) bool { return s.At == end.UnixMilli() })
+			hourly.Samples = append(hourly.Samples, series.Sample{At: end.UnixMilli(), Value: sample.Value})
+		}
+		if len(hourly.Samples) > 0 {
+			result = append(result, hourly)
+		}
+	}
+	return result
+}
+
+// count measures counters and returns the rows as text.
+func count(t *testing.T, d series.Definition, w series.Window, samples, starts []series.Series) ([]string, series.Summary, error) {
+	t.Helper()
+	c, err := read(t, d, w, samples, starts)
+	if err != nil {
 		return nil, series.Summary{}, err
 	}
-	must(t, c.Gaps(1000, func([]series.Labels) error {
-		return c.AddEarlier(func(add func(*series.Series) error) error {
-			return each(samples, w.Start.Add(-series.Lookback), w.Start, add)
-		})
-	}))
 	var rows []string
 	summary, err := c.Rows(collect(&rows))
 	return rows, summary, err

@@ -9,9 +9,14 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
-const minuteMillis = int64(time.Minute / time.Millisecond)
+const (
+	minuteMillis = int64(time.Minute / time.Millisecond)
+	leadMillis   = int64(Lead / time.Millisecond)
+	trailMillis  = int64(Trail / time.Millisecond)
+)
 
 // A Window is the first Minutes of an hour.
 type Window struct {
@@ -30,6 +35,29 @@ func Elapsed(hour, now time.Time) Window {
 
 // End returns the end of the last minute.
 func (w Window) End() time.Time { return w.Start.Add(time.Duration(w.Minutes) * time.Minute) }
+
+// EvidenceEnd returns the time of the last sample that can confirm those of the window.
+func (w Window) EvidenceEnd() time.Time {
+	end := w.End().Add(Trail)
+	if w.Now.IsZero() {
+		return end
+	}
+	return hour.Later(w.End(), hour.Earlier(end, w.Now.Truncate(time.Second)))
+}
+
+// bounds are the times of a Window in Unix milliseconds.
+type bounds struct{ start, end, evidenceEnd int64 }
+
+func (w Window) bounds() bounds {
+	return bounds{start: w.Start.UnixMilli(), end: w.End().UnixMilli(), evidenceEnd: w.EvidenceEnd().UnixMilli()}
+}
+
+func (b bounds) inHour(at int64) bool { return b.start <= at && at < b.end }
+
+// recent reports whether samples that can contradict one at this time are still to come.
+func (b bounds) recent(at int64) bool {
+	return b.evidenceEnd < b.end+trailMillis && at+trailMillis > b.evidenceEnd
+}
 
 // A Row is the usage of one workload and class in an hour. Divide by
 // [Definition.SumPerUnit] to get the meter's unit.
@@ -51,10 +79,10 @@ type Summary struct {
 	Total   decimal.Decimal
 
 	// Uncounted is an upper bound of the usage that was left out because it is uncertain: first
-	// samples that are not known to start from zero, and values around uncertain resets.
+	// samples that are not known to start from zero, and values around uncertain falls and jumps.
 	Uncounted Finding
 
-	// Copies is what was billed for series that look like copies of others.
+	// Copies is what was billed for series that look like copies, but are from different targets.
 	Copies Finding
 
 	// Doubts are ordered by namespace, class and cause. The rows have the lowest reading.
@@ -100,16 +128,16 @@ func compareKeys(k, o *Key) int {
 // result, so their samples wait in the spool.
 type table struct {
 	store
+	bounds
 
-	start, end int64 // Unix milliseconds.
-	checker    *Checker
-	keys       map[Key]*Key
-	summary    Summary
-	doubts     doubts
+	checker *Checker
+	keys    map[Key]*Key
+	summary Summary
+	doubts  doubts
 }
 
 func newTable(d *Definition, w Window, spool Spool) table {
-	return table{store: store{spool: spool}, start: w.Start.UnixMilli(), end: w.End().UnixMilli(), checker: NewChecker(d), keys: map[Key]*Key{}, doubts: doubts{}}
+	return table{store: store{spool: spool}, bounds: w.bounds(), checker: NewChecker(d), keys: map[Key]*Key{}, doubts: doubts{}}
 }
 
 func (t *table) intern(k Key) *Key {
@@ -137,10 +165,12 @@ func rows[T any](t *table, items []T, key func(T) *Key, add func(T, *Row) error,
 		for _, value := range &row.Minutes {
 			row.Total = row.Total.Add(value)
 		}
-		if row.Total.Sign() > 0 {
-			if row.Total.Cmp(maxTotal) >= 0 {
-				return Summary{}, fmt.Errorf("the usage of %s has more than %d digits; divide it in the query", row.Key, decimal.MaxDigits-1)
-			}
+		if row.Total.Cmp(maxTotal) >= 0 {
+			t.doubts.add(Doubt{
+				Namespace: row.Namespace, Class: row.Class, Cause: InvalidSeries, UnknownMinutes: charge.MinutesPerHour,
+				Detail: fmt.Sprintf("the usage of %s has more than %d digits; divide it in the query", row.Key, decimal.MaxDigits-1),
+			})
+		} else if row.Total.Sign() > 0 {
 			t.summary.Rows++
 			t.summary.Total = t.summary.Total.Add(row.Total)
 			if err := yield(&row); err != nil {

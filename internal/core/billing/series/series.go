@@ -110,5 +110,10 @@ func (d *Definition) Health() string {
 	return "count(" + d.HealthQuery + "\n)" // The query can end in a comment.
 }
 
-// Lead is how long before an hour all samples of a counter are read.
-const Lead = 5 * time.Minute
+const (
+	// Lead is how long before an hour all samples of a counter are read.
+	Lead = 5 * time.Minute
+
+	// Trail is how long after a fall or jump the samples are read that can contradict it.
+	Trail = 5 * time.Minute
+)

@@ -18,7 +18,7 @@ import (
 func TestGauges(t *testing.T) {
 	cases := map[string]struct {
 		samples []string
-		want    string // The rows, or the start of the error.
+		want    string // The rows, or the start of the doubt or error.
 	}{
 		"EndOfMinute":  {[]string{"namespace=a 1m:0.1 2m:0.1 60m:0.2"}, "a 0.4: 0.1*2 0*57 0.2"},
 		"ByClass":      {[]string{"namespace=a,c=y,v=1 1m:1", "namespace=a,c=x 1m:2", "namespace=a,c=y,v=2 1m:4"}, "ax 2: 2 0*59|ay 5: 5 0*59"},
@@ -39,7 +39,11 @@ func TestGauges(t *testing.T) {
 			var rows []string
 			err := each(parse(t, tc.samples...), ten, ten.Add(time.Hour), g.Add)
 			if err == nil {
-				_, err = g.Rows(collect(&rows))
+				var summary series.Summary
+				summary, err = g.Rows(collect(&rows))
+				for _, d := range summary.Doubts {
+					err = errors.New(d.Detail)
+				}
 			}
 			if got := strings.Join(rows, "|"); err == nil && got != tc.want || err != nil && (tc.want == "" || !strings.HasPrefix(err.Error(), tc.want)) {
 				t.Errorf("got %q and error %v, want %q", got, err, tc.want)

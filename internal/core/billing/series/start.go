@@ -19,6 +19,10 @@ const (
 
 	// startJitter is how far two readings of one start time can differ, in milliseconds.
 	startJitter = 2000
+
+	// clockSlack is how long before a process's last sample its successor can seem to have
+	// started, in milliseconds.
+	clockSlack = 5000
 )
 
 // starts are the times at which a process or cgroup started, in Unix milliseconds.
@@ -27,6 +31,20 @@ type starts struct{ times []int64 }
 // within reports whether there is a start in (after, until].
 func (s *starts) within(after, until int64) bool {
 	return s != nil && slices.ContainsFunc(s.times, func(t int64) bool { return after < t && t <= until })
+}
+
+// latest returns the last start at or before a time.
+func (s *starts) latest(until int64) (started int64, found bool) {
+	if s == nil {
+		return 0, false
+	}
+	for _, t := range s.times {
+		if t <= until && (!found || t > started) {
+			started = t
+			found = true
+		}
+	}
+	return started, found
 }
 
 // startTimes indexes start times by the labels of their series.
@@ -144,12 +162,7 @@ func (c *Counters) judgeFirstSamples() {
 	}
 
 	for _, one := range recent {
-		started := int64(0)
-		for _, t := range one.starts.times {
-			if t <= one.first {
-				started = max(started, t)
-			}
-		}
+		started, _ := one.starts.latest(one.first)
 		one.fromZero = !slices.ContainsFunc(one.relatives(), func(group relation) bool {
 			return len(members[group]) > maxRelatives || slices.ContainsFunc(members[group], func(other *counter) bool { return one.mayContinue(other, started) })
 		})

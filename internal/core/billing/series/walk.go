@@ -1,8 +1,6 @@
 package series
 
 import (
-	"slices"
-
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
@@ -13,7 +11,8 @@ const maxSkew = minuteMillis
 type copySample struct {
 	Sample
 
-	copy int // An index of the counter's parts.
+	copy    int  // An index of the counter's parts.
+	rebased bool // The step to this value must not be billed.
 }
 
 // A walk adds up the increases of one counter.
@@ -24,15 +23,19 @@ type copySample struct {
 type walk struct {
 	*counter
 
-	start int64 // The start of the hour.
+	start   int64    // The start of the hour.
+	profile *profile // If not nil, it receives the levels.
 
 	epoch            int
 	level            decimal.Decimal // The highest value of the epoch.
 	below            decimal.Decimal // The last value below the level, since that was reached.
+	prior            decimal.Decimal // The level of the previous epoch.
+	unproven         bool            // The epoch began without a reset within one copy.
 	levelAt, epochAt int64
 
 	minutes   [charge.MinutesPerHour]decimal.Decimal
 	uncounted decimal.Decimal
+	doubts    []Doubt
 }
 
 // copyState is the last sample of a copy. Its epoch is zero before the first.
@@ -44,35 +47,39 @@ type copyState struct {
 func (w *walk) run(samples []copySample) {
 	copies := make([]copyState, len(w.parts))
 	for _, s := range samples {
-		if own := &copies[s.copy]; w.step(s.Sample, *own) {
+		if own := &copies[s.copy]; w.step(s, *own) {
 			*own = copyState{w.epoch, s.Value}
+		}
+		if w.profile != nil && s.At >= w.start {
+			minute := (s.At - w.start) / minuteMillis
+			w.profile.sampled[minute] = true
+			w.profile.levels[minute] = w.level.Float64()
 		}
 	}
 }
 
 // step adds one sample, given the previous state of its copy. It returns false if the sample may
 // predate the latest reset, and so does not belong to the current epoch.
-func (w *walk) step(s Sample, own copyState) bool {
+func (w *walk) step(s copySample, own copyState) bool {
 	increase := s.Value.Sub(w.level)
+	fell := own.epoch == w.epoch && increase.Sign() < 0 && s.Value.Cmp(own.value) < 0
 	switch {
-	case w.epoch == 0 && w.fromZero:
+	case w.epoch == 0 && w.fromZero && !s.rebased:
 		w.count(s.At, s.Value)
 		w.begin(s.At)
-	case w.epoch == 0:
+	case w.epoch == 0 || fell && s.rebased:
 		w.doubt(s.At, s.Value)
 		w.begin(s.At)
-	case own.epoch == w.epoch && (increase.Sign() < 0 && s.Value.Cmp(own.value) < 0):
-		w.reset(s)
+	case fell:
+		w.reset(s.Sample)
 	case own.epoch < w.epoch && w.epoch > 1 && s.At-w.epochAt <= maxSkew && s.Value.Cmp(own.value) >= 0:
 		return false // Another copy has seen a reset, which this value may precede.
 	case increase.Sign() >= 0:
-		w.count(s.At, increase)
-		if w.restarted(s.At) {
-			w.doubt(s.At, w.level)
-		}
+		w.rise(s, own)
 	case s.At-w.levelAt > maxSkew:
 		w.doubt(s.At, s.Value) // The value fell, but no single copy shows a reset.
 		w.begin(s.At)
+		w.unproven = true
 	default:
 		w.below = s.Value
 		return true
@@ -81,6 +88,35 @@ func (w *walk) step(s Sample, own copyState) bool {
 	w.levelAt = s.At
 	w.below = decimal.Decimal{}
 	return true
+}
+
+// rise adds a sample that is not below the level.
+func (w *walk) rise(s copySample, own copyState) {
+	increase := s.Value.Sub(w.level)
+	certain := increase
+	if w.deniesReset(s.Sample, own) {
+		certain = increase.Sub(w.prior)
+	}
+	if s.rebased || certain.Sign() < 0 {
+		certain = decimal.Decimal{}
+	}
+	w.count(s.At, certain)
+	w.doubt(s.At, increase.Sub(certain))
+	if w.restarted(s.At) {
+		w.doubt(s.At, w.level)
+	}
+}
+
+// deniesReset reports whether a sample continues the previous epoch, because the fall was a
+// fault of another copy.
+func (w *walk) deniesReset(s Sample, own copyState) bool {
+	if w.epoch < 2 {
+		return false
+	}
+	if 0 < own.epoch && own.epoch < w.epoch {
+		return s.Value.Cmp(own.value) >= 0
+	}
+	return (own.epoch == 0 || w.unproven) && s.Value.Cmp(w.prior) >= 0 && atMostHalf(w.level, w.prior)
 }
 
 // restarted reports whether a start time suggests a reset after which the counter has passed
@@ -107,6 +143,8 @@ func (w *walk) reset(s Sample) {
 func (w *walk) begin(at int64) {
 	w.epoch++
 	w.epochAt = at
+	w.prior = w.level
+	w.unproven = false
 }
 
 func (w *walk) count(at int64, amount decimal.Decimal) {
@@ -120,34 +158,4 @@ func (w *walk) doubt(at int64, amount decimal.Decimal) {
 	if at >= w.start {
 		w.uncounted = w.uncounted.Add(amount)
 	}
-}
-
-// A profile holds a counter's increases in the hour and its last value, to detect copies.
-type profile struct {
-	family  uint64
-	level   decimal.Decimal
-	minutes [charge.MinutesPerHour]decimal.Decimal
-}
-
-// copied returns the sum of p's increases if p looks like a copy of other, and zero otherwise. Two
-// counters look like copies if both rose in many minutes, by about the same total, and ended at
-// about the same value.
-func (p *profile) copied(other *profile) decimal.Decimal {
-	const minBusyMinutes = 10
-	if p.family != other.family {
-		return decimal.Decimal{}
-	}
-	var sum, otherSum decimal.Decimal
-	busy := 0
-	for i, increase := range &p.minutes {
-		sum = sum.Add(increase)
-		otherSum = otherSum.Add(other.minutes[i])
-		busy += increase.Sign()
-	}
-	step := slices.MaxFunc(p.minutes[:], decimal.Decimal.Cmp)
-	near := func(a, b decimal.Decimal) bool { return a.Sub(b).Cmp(step) <= 0 && b.Sub(a).Cmp(step) <= 0 }
-	if busy < minBusyMinutes || !near(p.level, other.level) || !near(sum, otherSum) {
-		return decimal.Decimal{}
-	}
-	return sum
 }
