@@ -47,6 +47,10 @@ var validRows = map[string]record{
 		"hour": "2026-11-10T10:00:00Z", "updated_at": "2026-11-10T11:01:00Z", "meter_version_id": 1, "pricebook_id": 1, "row_count": 1,
 		"attempts": 1, "cluster_id": "default", "meter": "storage", "state": "final", "sum_per_unit": 60,
 	},
+	"custom_doubts": {
+		"hour": "2026-11-10T10:00:00Z", "since": "2026-11-10T11:01:00Z", "cluster_id": "default", "meter": "storage", "namespace": "team-a",
+		"cause": "copies", "held": true,
+	},
 	"custom_unbilled": {
 		"hour": "2026-11-10T10:00:00Z", "counted_at": "2026-11-10T11:01:00Z", "cluster_id": "default", "meter": "storage", "reason": "NoRate", "quantity": 1,
 	},
@@ -254,6 +258,8 @@ var violations = map[string][]violation{
 	"hour_names_its_book":        {{"An hour must be priced by stored rates.", "custom_meter_hours", record{"pricebook_id": 99}}},
 	"hour_names_its_meter":       {{"An hour must be measured by a stored query.", "custom_meter_hours", record{"meter_version_id": 99}}},
 	"unbilled_reason_is_known":   {{"Alerts select by the reason.", "custom_unbilled", record{"reason": "Other"}}},
+	"stake_is_a_quantity":        {{"It would offset other doubts.", "custom_doubts", record{"at_stake": -1}}, {"", "custom_doubts", record{"unknown_minutes": -1}}},
+	"hold_names_a_namespace":     {{"Such a doubt keeps the whole hour open instead.", "custom_doubts", record{"all_namespaces": true}}},
 	"unit_is_positive":           {{"Quantities are divided by it.", "custom_meter_hours", record{"sum_per_unit": 0}}},
 	"total_is_a_quantity":        {{"Negative usage would be a refund.", "custom_usage", record{"total": -1}}},
 	"source_is_known":            {{"An unknown meter would be missing from totals.", "subscription_charges", record{"charge_source": "cpuHours"}}},

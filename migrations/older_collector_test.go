@@ -50,3 +50,43 @@ func TestOlderCollectorIsRefused(t *testing.T) {
 		}
 	}
 }
+
+// TestCollectorWithoutHoldsIsRefused advances a watermark with the staging table of schema 45.
+func TestCollectorWithoutHoldsIsRefused(t *testing.T) {
+	conn, err := pgtest.Database(t).Pool.Acquire(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Release()
+	const (
+		setup = `BEGIN;
+			CREATE TEMPORARY TABLE staged_windows AS
+			SELECT '` + uid + `'::uuid AS subscription_uid, h AS first_window, h AS finalized_through FROM CAST('2026-11-10T10:00Z' AS timestamptz) AS h;
+			INSERT INTO offerings (cluster_id, uid, namespace, name, generation, content_hash, spec, valid_from)
+			VALUES ('default', '` + uid + `', 'a', 'plan', 1, 'hash', '{"pricing": {"customMeters": [{"name": "disk"}]}}', now());
+			INSERT INTO subscriptions (cluster_id, uid, namespace, name, generation, content_hash, spec, offering_namespace, offering_name, valid_from)
+			VALUES ('default', '` + uid + `', 'a', 'db', 1, 'hash', '{}', 'a', 'plan', now());
+			INSERT INTO custom_doubts (cluster_id, meter, hour, since, namespace, cause, held)
+			VALUES ('default', 'disk', '2026-11-10T10:00Z', now(), 'a', 'copies', true);`
+		advance = `INSERT INTO subscription_watermarks (cluster_id, subscription_uid, finalized_through, updated_at)
+			SELECT 'default', subscription_uid, finalized_through, now() FROM staged_windows;`
+	)
+	for name, tc := range map[string]struct {
+		before  string
+		refused bool
+	}{
+		"Held":             {refused: true},
+		"Expired":          {before: `UPDATE custom_doubts SET held = false;`},
+		"LaterHour":        {before: `UPDATE custom_doubts SET hour = hour + '1h';`},
+		"OtherMeter":       {before: `UPDATE custom_doubts SET meter = 'gpu';`},
+		"CurrentCollector": {before: `ALTER TABLE staged_windows ADD COLUMN respects_holds BOOLEAN;`},
+	} {
+		_, err := conn.Exec(t.Context(), setup+tc.before+advance)
+		if refused := err != nil && strings.Contains(err.Error(), "too old for the held usage of CustomMeter disk"); refused != tc.refused || !refused && err != nil {
+			t.Errorf("%s: got %v, want refused = %t", name, err, tc.refused)
+		}
+		if _, err := conn.Exec(t.Context(), "ROLLBACK"); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -53,7 +53,8 @@ func (e explainer) customSteps(ctx context.Context, sub postgres.NamedSubscripti
 	if i < 0 {
 		return nil, nil //nolint:nilnil // The row is then explained as unexpected.
 	}
-	u := &CustomSteps{Meter: b.Custom()[i], Definition: e.catalog[row.Source.Meter()], Quantity: new(big.Rat), Price: new(big.Rat)}
+	definition, _ := e.history.At(row.Source.Meter(), hour.Later(row.Window, b.Active().ActivatedAt))
+	u := &CustomSteps{Meter: b.Custom()[i], Definition: definition, Quantity: new(big.Rat), Price: new(big.Rat)}
 	q := postgres.CustomQuery{ClusterID: e.ClusterID, Meters: []meter.Name{u.Meter.Name}, First: row.Window, End: row.Window.Add(hour.Length)}
 	hours, err := postgres.PricedHours(ctx, e.db, q)
 	if err != nil {

@@ -74,6 +74,7 @@ type explainer struct {
 	postgres.Scope
 
 	db      postgres.DB
+	history meter.History
 	catalog meter.Catalog
 }
 
@@ -81,9 +82,10 @@ type explainer struct {
 // It returns a *bill.InputError for a meter that was never recorded.
 func BuildExplanation(ctx context.Context, db postgres.DB, scope postgres.Scope, q ExplainRequest) (x Explanation, err error) {
 	e := explainer{Scope: scope, db: db}
-	if e.catalog, err = postgres.MeterCatalog(ctx, db, e.ClusterID); err != nil {
+	if e.history, err = postgres.MeterHistory(ctx, db, e.ClusterID); err != nil {
 		return x, err
 	}
+	e.catalog = e.history.Catalog(q.Period.End)
 	if q.Source != "" && !e.catalog.Known(q.Source) {
 		return x, bill.Invalidf("invalid meter %q: use one of %v, a CustomMeter or METER/CLASS", q.Source, meter.Sources())
 	}

@@ -32,6 +32,10 @@ func (c *completeness) checkMeters(ctx context.Context, db postgres.DB) error {
 	if err != nil {
 		return err
 	}
+	doubtful, err := c.doubtfulHours(ctx, db, payers)
+	if err != nil {
+		return err
+	}
 	for _, name := range slices.Sorted(maps.Keys(payers)) {
 		var paid []postgres.Hours
 		for _, s := range payers[name] {
@@ -44,9 +48,43 @@ func (c *completeness) checkMeters(ctx context.Context, db postgres.DB) error {
 		if err != nil {
 			return err
 		}
-		c.checkMeter(catalog[name], entries, union(paid), lifetimes[name].First)
+		c.checkMeter(catalog[name], entries, union(paid), doubtful[name], lifetimes[name].First)
 	}
 	return nil
+}
+
+// doubtfulHours returns, by meter, the hours that are final with a doubt about a namespace that
+// one of the payers can select.
+func (c *completeness) doubtfulHours(ctx context.Context, db postgres.DB, payers map[meter.Name][]*coverage) (map[meter.Name][]postgres.Hours, error) {
+	doubts, err := postgres.PricedDoubts(ctx, db, c.ClusterID, c.hours)
+	if err != nil {
+		return nil, err
+	}
+	doubts = slices.DeleteFunc(doubts, func(d postgres.PricedDoubt) bool { return d.Held || d.AllNamespaces })
+	hours := map[meter.Name][]postgres.Hours{}
+	if len(doubts) == 0 {
+		return hours, nil
+	}
+	byVersion := map[int64]*coverage{}
+	for _, all := range payers {
+		for _, s := range all {
+			byVersion[s.VersionID] = s
+		}
+	}
+	index := charge.NamespaceIndex[*coverage]{}
+	err = eachSources(ctx, db, c.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, sources []charge.Source) { index.Add(sources, byVersion[id]) })
+	if err != nil {
+		return nil, err
+	}
+	for i := range doubts {
+		d := &doubts[i]
+		for _, s := range index.Owners(d.Namespace) {
+			if s.calculator.Custom().Cover(d.Meter) {
+				hours[d.Meter] = append(hours[d.Meter], s.activeHours().intersect(between(d.Hour, d.Hour.Add(hour.Length)))...)
+			}
+		}
+	}
+	return hours, nil
 }
 
 // formerSources returns the uids of the Subscriptions to custom meters that have usage sources only
@@ -87,7 +125,7 @@ func (c *completeness) meterPayers() map[meter.Name][]*coverage {
 
 // checkMeter reports the incomplete hours of one meter within paid. An hour without a ledger
 // entry is missing only from created, the hour in which the meter was first created.
-func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, paid hourSet, created time.Time) {
+func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, paid hourSet, doubtful []postgres.Hours, created time.Time) {
 	var lastRun, lastHour time.Time
 	for _, e := range entries {
 		lastRun = hour.Later(lastRun, e.UpdatedAt)
@@ -96,7 +134,7 @@ func (c *completeness) checkMeter(m meter.Custom, entries []postgres.MeterHour, 
 	due := c.due(lastRun, 0)
 
 	known := make([]postgres.Hours, len(entries))
-	byKind := map[Kind][]postgres.Hours{}
+	byKind := map[Kind][]postgres.Hours{MeterDoubtful: doubtful}
 	lastError := map[int64]string{} // By the Unix time at which the hour ends.
 	for i, e := range entries {
 		known[i] = postgres.Hours{First: e.Hour, End: e.Hour.Add(hour.Length)}

@@ -161,6 +161,9 @@ func unprintable(s *statement.Statement) (refused, escapes []*TextError) {
 		check("the display name of CustomMeter "+string(m.Name), m.Title)
 		check("the unit of CustomMeter "+string(m.Name), m.Unit)
 	}
+	for _, m := range s.ReplacedMeters {
+		check("the display name of CustomMeter "+string(m.Name), m.Title)
+	}
 	for _, c := range s.Credits {
 		check("the id of a prepaid credit", c.ID)
 	}

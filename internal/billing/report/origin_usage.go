@@ -115,7 +115,7 @@ func (o *originReader) readTerms(ctx context.Context, charges []usageCharge) err
 		if err != nil {
 			return err
 		}
-		if o.catalog, err = postgres.MeterCatalog(ctx, snap.Tx, snap.ClusterID); err != nil {
+		if o.meters, err = postgres.MeterHistory(ctx, snap.Tx, snap.ClusterID); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
@@ -22,7 +23,7 @@ type originReader struct {
 
 	// These are read when the first day needs them.
 	active     map[string]tick.ActivePeriod // By uid.
-	catalog    meter.Catalog
+	meters     meter.History
 	terms      map[int64]charge.Terms      // By Offering version.
 	visibility map[string]store.Visibility // By namespace.
 }
@@ -149,7 +150,7 @@ func (o *originReader) readShares(ctx context.Context, day bill.Period) (map[cha
 	for _, s := range spans {
 		for _, c := range s.charges {
 			fallback := bill.UsageNotStored
-			if o.catalog[c.Source.Meter()].Kind == meter.Declared {
+			if m, _ := o.meters.At(c.Source.Meter(), c.Last.Add(hour.Length-1)); m.Kind == meter.Declared {
 				fallback = bill.DeclaredQuantities
 			}
 			quantities, found := s.usage[c.Source][c.BookID]

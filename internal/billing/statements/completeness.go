@@ -64,6 +64,9 @@ func (d *draft) checkCompleteness(ctx context.Context, snap *store.Snapshot, unb
 	for _, gap := range slices.Concat(d.allocationGaps(ledger, audited), meterGaps) {
 		d.reportGap(gap)
 	}
+	if err := d.checkStakes(ctx, snap); err != nil {
+		return err
+	}
 	return d.checkMismeasured(ctx, snap)
 }
 

@@ -81,6 +81,7 @@ type meterHour struct {
 	Doubt       collection.Doubt
 	Declared    bool
 	BeforeMeter bool // The hour ended before the meter was first created.
+	Estimated   bool // What Doubt puts at stake is on record, so checkStakes judges it.
 }
 
 // meterGaps returns the ranges of the month in which a custom meter is in use and its usage
@@ -94,6 +95,9 @@ func (d *draft) meterGaps(ctx context.Context, snap *store.Snapshot) ([]usageGap
 	var gaps []usageGap
 	for _, h := range hours {
 		facts := collection.HourFacts{CustomMeter: true, State: h.State, Doubt: h.Doubt, NotExpected: h.BeforeMeter}
+		if h.Estimated {
+			facts.Doubt = ""
+		}
 		gaps = appendGap(gaps, h.Meter, h.Hour.UTC(), meterProblem(facts.Verdict(), h.Declared))
 	}
 	return gaps, nil

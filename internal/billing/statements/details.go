@@ -10,9 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
-	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -23,7 +21,7 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	catalog, err := postgres.MeterCatalog(ctx, snap.Tx, snap.ClusterID)
+	meters, err := readMeterLabels(ctx, snap)
 	if err != nil {
 		return err
 	}
@@ -53,7 +51,7 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 		}
 		s.Detailed = true
 		s.Tenant = d.tenant(s)
-		s.CustomMeters = customMeters(s, catalog)
+		meters.label(s)
 		if account := d.loader.AccountIn(s.AccountUID, d.Month); account != nil {
 			s.AccountDeleted = !account.DeletedAt.IsZero()
 			if s.Credits, err = account.StatementBalances(s, drawn); err != nil {
@@ -88,19 +86,6 @@ func (d directory) tenant(s *statement.Statement) string {
 	}
 	newest := slices.MaxFunc(lines, func(a, b statement.Line) int { return cmp.Compare(a.VersionID, b.VersionID) })
 	return cmp.Or(d.versions[newest.VersionID], &bill.Version{}).Tenant
-}
-
-// customMeters returns the custom meters that the statement's lines name.
-func customMeters(s *statement.Statement, catalog meter.Catalog) []meter.Custom {
-	named := meter.Catalog{}
-	for i := range s.Lines {
-		for _, name := range append([]meter.Name{meter.Name(s.Lines[i].Meter)}, s.Lines[i].Meters...) {
-			if m, custom := catalog[name]; custom {
-				named[name] = m
-			}
-		}
-	}
-	return slices.SortedFunc(maps.Values(named), func(a, b meter.Custom) int { return cmp.Compare(a.Name, b.Name) })
 }
 
 // addReasons copies each adjustment's reason to its lines, and then calls Describe on the statements.

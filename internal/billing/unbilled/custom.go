@@ -53,27 +53,30 @@ func (t *tally) addCustom(ctx context.Context, l *ledger, hours []storedHour, ma
 
 // indexSources reads the usage sources of the spans, for finding those that select a workload.
 func indexSources(ctx context.Context, snap *store.Snapshot, spans []span) (charge.SourceIndex[*span], error) {
+	index := charge.SourceIndex[*span]{}
+	return index, eachSources(ctx, snap, spans, func(s *span, sources []charge.Source) {
+		for _, source := range sources {
+			index.Add(source, s)
+		}
+	})
+}
+
+// eachSources calls visit with the usage sources of each span.
+func eachSources(ctx context.Context, snap *store.Snapshot, spans []span, visit func(*span, []charge.Source)) error {
 	byVersion := map[int64][]*span{}
 	for i := range spans {
 		byVersion[spans[i].VersionID] = append(byVersion[spans[i].VersionID], &spans[i])
 	}
-	index := charge.SourceIndex[*span]{}
-	err := postgres.SubscriptionSources(ctx, snap.Tx, snap.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, text []byte) error {
+	return postgres.SubscriptionSources(ctx, snap.Tx, snap.ClusterID, slices.Collect(maps.Keys(byVersion)), func(id int64, text []byte) error {
 		var given []v1alpha1.UsageSource
 		if err := json.Unmarshal(text, &given); err != nil {
 			return fmt.Errorf("cannot read the usage sources of version %d: %w", id, err)
 		}
-		for _, source := range objects.Sources(given) {
-			for _, s := range byVersion[id] {
-				index.Add(source, s)
-			}
+		for _, s := range byVersion[id] {
+			visit(s, objects.Sources(given))
 		}
 		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	return index, nil
 }
 
 // addSeries adds one hour of a series. It splits the hour at the minutes in which the
@@ -144,7 +147,9 @@ func (t *tally) addDeclared(ctx context.Context, l *ledger, spans []span, covere
 		}
 		final := bill.Period{From: s.FirstWindow, To: slices.MinFunc([]time.Time{s.EndWindow, watermarks[s.UID].Add(hour.Length)}, time.Time.Compare)}
 		for _, p := range steadyPeriods(final, s, history, changes) {
-			for source, quantity := range charge.Declared(history, s.Active, p.From) {
+			quantities := charge.Declared(history, s.Active, p.From)
+			maps.DeleteFunc(quantities, func(source meter.Name, _ *big.Rat) bool { return l.replaced(source.Meter(), p.From) })
+			for source, quantity := range quantities {
 				var meters charge.Meters // A quantity for any other meter is not charged.
 				if l.catalog[source.Meter()].Kind == meter.Declared {
 					meters = s.custom

@@ -24,6 +24,7 @@ const (
 	Dropped      GapReason = bill.ReasonDataDropped
 	Empty        GapReason = "NoUsage"
 	Partial      GapReason = "Partial"
+	Replaced     GapReason = "MeterReplaced"
 )
 
 var gapMessages = map[GapReason]string{
@@ -32,6 +33,7 @@ var gapMessages = map[GapReason]string{
 	Dropped:      "retention has dropped the usage, so these hours are left out",
 	Empty:        "monitoring reported no workloads, so the usage of these hours is unknown",
 	Partial:      "collection was incomplete, so more usage may be unbilled",
+	Replaced:     "the meter had another unit or type, so these hours are left out; select a period that ends with them",
 }
 
 // A Gap is a range of hours whose usage is not fully known.
@@ -98,11 +100,16 @@ func gapReason(v collection.Verdict) GapReason {
 	return ""
 }
 
-// gapsOf returns the gaps in consecutive hours. Adjacent hours with the same reason form one gap.
+// gapsOf returns the gaps that follow from the verdicts on consecutive hours.
 func gapsOf(hours []storedHour, verdict func(storedHour) collection.Verdict) []Gap {
+	return gapsWith(hours, func(h storedHour) GapReason { return gapReason(verdict(h)) })
+}
+
+// gapsWith returns the gaps in consecutive hours. Adjacent hours with the same reason form one gap.
+func gapsWith(hours []storedHour, reasonOf func(storedHour) GapReason) []Gap {
 	gaps := []Gap{}
 	for _, h := range hours {
-		reason := gapReason(verdict(h))
+		reason := reasonOf(h)
 		if reason == "" {
 			continue
 		}

@@ -18,7 +18,8 @@ import (
 // A ledger is what is known about the hours of the custom meters in a period.
 type ledger struct {
 	query     postgres.CustomQuery
-	catalog   meter.Catalog
+	history   meter.History
+	catalog   meter.Catalog // Each meter as it was in its last hour with usage.
 	lifetimes map[meter.Name]postgres.Hours
 	entries   map[ledgerKey]postgres.MeterHour
 	dropped   postgres.DroppedSeries
@@ -29,10 +30,15 @@ type ledgerKey struct {
 	hour  int64 // Unix time.
 }
 
-func readLedger(ctx context.Context, snap *store.Snapshot, catalog meter.Catalog, p bill.Period) (l *ledger, err error) {
-	l = &ledger{
+func readLedger(ctx context.Context, snap *store.Snapshot, p bill.Period) (*ledger, error) {
+	history, err := postgres.MeterHistory(ctx, snap.Tx, snap.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	catalog := history.Catalog(p.To.Add(-time.Nanosecond))
+	l := &ledger{
 		query:   postgres.CustomQuery{ClusterID: snap.ClusterID, Meters: slices.Sorted(maps.Keys(catalog)), First: p.From, End: p.To},
-		catalog: catalog, entries: map[ledgerKey]postgres.MeterHour{},
+		history: history, catalog: catalog, entries: map[ledgerKey]postgres.MeterHour{},
 	}
 	if len(catalog) == 0 {
 		return l, nil
@@ -49,8 +55,23 @@ func readLedger(ctx context.Context, snap *store.Snapshot, catalog meter.Catalog
 	}
 	for _, e := range entries {
 		l.entries[ledgerKey{meter: e.Meter, hour: e.Hour.Unix()}] = e
+		if m, used := l.usedAs(e); used {
+			l.catalog[e.Meter] = m
+		}
 	}
 	return l, nil
+}
+
+// usedAs describes the meter of an entry, and reports whether the hour can have usage.
+func (l *ledger) usedAs(e postgres.MeterHour) (meter.Custom, bool) {
+	m := l.history.OfVersion(e.Meter, e.VersionID)
+	return m, e.RowCount > 0 || m.Kind == meter.Declared
+}
+
+// replaced reports whether an hour has usage that cannot be added to that of the later hours.
+func (l *ledger) replaced(name meter.Name, h time.Time) bool {
+	m, used := l.usedAs(l.at(name, h))
+	return used && !m.Comparable(l.catalog[name])
 }
 
 // at returns the zero entry for an hour that is not recorded.
@@ -68,23 +89,32 @@ func (l *ledger) verdict(name meter.Name, h time.Time) collection.Verdict {
 	entry := l.at(name, h)
 	lifetime := l.lifetimes[name]
 	deleted := !lifetime.End.IsZero() && !h.Before(lifetime.End)
-	facts := collection.HourFacts{CustomMeter: true, State: entry.State, Doubt: entry.Doubt, NotExpected: h.Before(lifetime.First) || deleted}
+	facts := collection.HourFacts{CustomMeter: true, State: entry.State, Doubt: entry.Doubt, Doubted: entry.Doubted, Held: entry.Held, NotExpected: h.Before(lifetime.First) || deleted}
 	if l.dropped.Has(name, h) {
 		facts.Rows = collection.RowsDropped
 	}
 	return facts.Verdict()
 }
 
-// gaps returns the gaps of each measured meter in hours.
+// gaps returns the gaps of each meter in hours.
 func (l *ledger) gaps(hours []storedHour) (gaps []Gap) {
-	for _, name := range l.measured() {
-		verdict := func(h storedHour) collection.Verdict { return l.verdict(name, h.Hour) }
-		for _, gap := range gapsOf(hours, verdict) {
+	for _, name := range l.query.Meters {
+		for _, gap := range gapsWith(hours, func(h storedHour) GapReason { return l.gapReason(name, h.Hour) }) {
 			gap.Meter = name
 			gaps = append(gaps, gap)
 		}
 	}
 	return gaps
+}
+
+func (l *ledger) gapReason(name meter.Name, h time.Time) GapReason {
+	switch {
+	case l.replaced(name, h):
+		return Replaced
+	case l.catalog[name].Kind == meter.Declared:
+		return ""
+	}
+	return gapReason(l.verdict(name, h))
 }
 
 // batches returns the queries that read the series of the settled hours, newest first, until
@@ -100,7 +130,7 @@ func (l *ledger) batches(hours []storedHour, maxRows int64, covered coverage) (q
 			if !e.Settled() {
 				continue
 			}
-			readable := !full && !l.dropped.Has(name, h.Hour)
+			readable := !full && !l.dropped.Has(name, h.Hour) && !l.replaced(name, h.Hour)
 			covered.add(h.Hour, readable)
 			if !readable {
 				continue

@@ -62,12 +62,12 @@ func newTally(ctx context.Context, snap *store.Snapshot, scope store.Scope) (*ta
 
 // readLedger reads the custom meters and the state of their hours.
 func (t *tally) readLedger(ctx context.Context, p bill.Period) (*ledger, error) {
-	catalog, err := postgres.MeterCatalog(ctx, t.snap.Tx, t.snap.ClusterID)
+	l, err := readLedger(ctx, t.snap, p)
 	if err != nil {
 		return nil, err
 	}
-	t.catalog = catalog
-	return readLedger(ctx, t.snap, t.catalog, p)
+	t.catalog = l.catalog
+	return l, nil
 }
 
 // addAllocations matches the allocations of sorted hours with the usage sources.

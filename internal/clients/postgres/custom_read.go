@@ -21,6 +21,22 @@ func MeterCatalog(ctx context.Context, db DB, clusterID string) (meter.Catalog, 
 	})
 }
 
+// MeterHistory returns what the name of each custom meter has stood for.
+func MeterHistory(ctx context.Context, db DB, clusterID string) (meter.History, error) {
+	type row struct {
+		meter.Custom
+
+		ID        int64
+		CreatedAt time.Time
+	}
+	history := meter.History{}
+	q := NewQuery("read the history of custom meters", sqlFile("meter_versions"), pgx.StrictNamedArgs{"cluster_id": clusterID})
+	return history, Each(ctx, db, q, func(r *row) error {
+		history.Add(r.Custom, r.ID, r.CreatedAt)
+		return nil
+	})
+}
+
 // A CustomQuery selects stored data of custom meters.
 type CustomQuery struct {
 	ClusterID  string
@@ -44,11 +60,14 @@ type MeterHour struct {
 	Attempts  int64
 	LastError string
 	UpdatedAt time.Time
+
+	Doubted bool // It has a [MeterDoubt].
+	Held    bool // The usage of some namespaces can still change.
 }
 
 // Settled reports whether the hour's usage can no longer change.
 func (h MeterHour) Settled() bool {
-	return h.State == collection.Final || h.State == collection.Empty || h.Doubt == collection.Missed
+	return collection.Settled(h.State, h.Doubt) && !h.Held
 }
 
 // MeterHours returns the ledger's records by meter and hour.

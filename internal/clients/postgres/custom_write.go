@@ -47,12 +47,17 @@ type MeasuredHour struct {
 	// SameSource is true if the hour was measured with the spec.prometheus of the run's version.
 	SameSource bool
 
+	// Revisable is true if the run's version has the same unit, type, divisor and namespace label,
+	// so that its rows can replace some of the hour's.
+	Revisable bool
+
 	Rows, Samples int64
 	Digest        []byte // Of the rows.
 	FinalSamples  *int64 // How many samples of a counter Prometheus had when last compared.
+	Uncounted     decimal.Decimal
 }
 
-// Settled reports whether the hour is never collected again.
+// Settled reports whether the hour is never collected again, apart from its held namespaces.
 func (h MeasuredHour) Settled() bool { return collection.Settled(h.State, h.Doubt) }
 
 // Hours returns the records from first on, in ascending order.
@@ -61,8 +66,13 @@ func (l MeterLedger) Hours(ctx context.Context, db DB, first time.Time) ([]Measu
 }
 
 // GiveUp records the hours in [first, end) that are not settled as missed. It returns each
-// to one caller only, in ascending order.
+// to one caller only, in ascending order. The hours between two CustomMeters of the name are
+// recorded as empty instead, whatever the range.
 func (l MeterLedger) GiveUp(ctx context.Context, db DB, first, end, at time.Time) ([]time.Time, error) {
+	absent := l.query("record the hours without a CustomMeter", sqlFile("skip_absent_hours"), pgx.StrictNamedArgs{"version_id": l.VersionID, "updated_at": at})
+	if err := exec(ctx, db, absent); err != nil {
+		return nil, err
+	}
 	return All[time.Time](ctx, db, l.query("record the missed hours", sqlFile("give_up_measured_hours"),
 		pgx.StrictNamedArgs{"first_hour": first, "end_hour": end, "version_id": l.VersionID, "updated_at": at}))
 }
@@ -76,10 +86,10 @@ func (l MeterLedger) Fail(ctx context.Context, db DB, hour time.Time, bookID int
 
 // A Measurement is the new content of an hour.
 type Measurement struct {
-	MeasuredHour // VersionID and SameSource are ignored.
+	MeasuredHour // VersionID, SameSource and Revisable are ignored.
 
 	SumPerUnit decimal.Decimal
-	Uncounted  decimal.Decimal
+	Doubts     []series.Ruling // Only for an hour that becomes settled.
 
 	// Usage is the output of [MeterLedger.AppendRow]. If it is nil, the stored rows stay.
 	Usage io.Reader
@@ -88,30 +98,28 @@ type Measurement struct {
 	Rechecked []Recheck
 }
 
-// A Recheck is the new sample count of a settled hour.
+// A Recheck is what has arrived for a settled hour.
 type Recheck struct {
 	Hour     time.Time
 	Samples  *int64
-	Unbilled bool // The late samples were not carried forward.
+	Unbilled bool            // The late samples were not carried forward.
+	Doubts   []series.Ruling // Their amounts, if known.
 }
 
 // Store writes an hour in one transaction. It fails with [ErrSettled] instead of changing a
 // settled one.
 func (l MeterLedger) Store(ctx context.Context, pool *pgxpool.Pool, m *Measurement) error {
 	return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-		if m.Usage != nil {
-			if err := exec(ctx, tx, l.query("replace the usage", sqlFile("delete_measured_usage"), pgx.StrictNamedArgs{"hour": m.Hour})); err != nil {
-				return err
-			}
-			if _, err := copyInto(ctx, tx, sqlFile("copy_measured_usage"), m.Usage); err != nil {
-				return fmt.Errorf("cannot store the usage of meter %q: %w", l.Meter, err)
-			}
+		if err := l.replaceUsage(ctx, tx, m.Hour, nil, m.Usage); err != nil {
+			return err
 		}
 		for _, r := range m.Rechecked {
-			args := pgx.StrictNamedArgs{"hour": r.Hour, "final_samples": r.Samples, "unbilled": r.Unbilled}
-			if err := exec(ctx, tx, l.query("record late samples", sqlFile("recheck_measured_hour"), args)); err != nil {
+			if err := l.storeRecheck(ctx, tx, r, m.UpdatedAt); err != nil {
 				return err
 			}
+		}
+		if err := l.storeDoubts(ctx, tx, m.Hour, m.Doubts, false, m.UpdatedAt); err != nil {
+			return err
 		}
 		_, err := One[bool](ctx, tx, l.query("record an hour", sqlFile("record_measured_hour"), pgx.StrictNamedArgs{
 			"hour": m.Hour, "state": string(m.State), "doubt": string(m.Doubt), "version_id": l.VersionID, "book_id": m.BookID,
@@ -123,6 +131,28 @@ func (l MeterLedger) Store(ctx context.Context, pool *pgxpool.Pool, m *Measureme
 		}
 		return err
 	})
+}
+
+func (l MeterLedger) storeRecheck(ctx context.Context, tx pgx.Tx, r Recheck, at time.Time) error {
+	args := pgx.StrictNamedArgs{"hour": r.Hour, "final_samples": r.Samples, "unbilled": r.Unbilled}
+	if err := exec(ctx, tx, l.query("record late samples", sqlFile("recheck_measured_hour"), args)); err != nil {
+		return err
+	}
+	return l.storeDoubts(ctx, tx, r.Hour, r.Doubts, false, at)
+}
+
+// replaceUsage replaces the rows of some namespaces or, with nil, of all. Without rows, it does nothing.
+func (l MeterLedger) replaceUsage(ctx context.Context, tx pgx.Tx, hour time.Time, namespaces []string, rows io.Reader) error {
+	if rows == nil {
+		return nil
+	}
+	if err := exec(ctx, tx, l.query("replace the usage", sqlFile("delete_measured_usage"), pgx.StrictNamedArgs{"hour": hour, "namespaces": namespaces})); err != nil {
+		return err
+	}
+	if _, err := copyInto(ctx, tx, sqlFile("copy_measured_usage"), rows); err != nil {
+		return fmt.Errorf("cannot store the usage of meter %q: %w", l.Meter, err)
+	}
+	return nil
 }
 
 // AppendRow appends a row in binary COPY format, in the order of sql/copy_measured_usage.sql.
@@ -139,17 +169,16 @@ func (l MeterLedger) AppendRow(to []byte, hour time.Time, r *series.Row) []byte 
 	return appendNumeric(to, r.Carried)
 }
 
-// Totals returns the stored usage of an hour by workload and class. It excludes increases that
-// were carried over from the previous hour.
-func (l MeterLedger) Totals(ctx context.Context, db DB, hour time.Time) (map[series.Key]decimal.Decimal, error) {
-	type row struct {
-		series.Key
+// A StoredRow is a row of custom_usage.
+type StoredRow struct {
+	series.Key
 
-		Total string
-	}
-	totals := map[series.Key]decimal.Decimal{}
-	return totals, Each(ctx, db, l.query("read the usage", sqlFile("measured_totals"), pgx.StrictNamedArgs{"hour": hour}), func(r *row) (err error) {
-		totals[r.Key], err = decimal.Parse(r.Total)
-		return err
-	})
+	Total, Carried decimal.Decimal
+	Minutes        charge.Minutes
+}
+
+// EachRow calls visit with the stored rows of an hour, in the order of their keys. If namespaces
+// is not nil, it reads only those.
+func (l MeterLedger) EachRow(ctx context.Context, db DB, hour time.Time, namespaces []string, visit func(*StoredRow) error) error {
+	return Each(ctx, db, l.query("read the usage", sqlFile("measured_usage"), pgx.StrictNamedArgs{"hour": hour, "namespaces": namespaces}), visit)
 }

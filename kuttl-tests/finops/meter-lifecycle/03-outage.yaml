@@ -6,7 +6,7 @@ commands:
   - script: |
       set -eu
       . "$ASSERTIONS"; NAMESPACE=catalogue
-      rejected negative "$HARNESS" costjob finops-operator-system/meters-hourly
+      rejected not-a-selector "$HARNESS" costjob finops-operator-system/meters-hourly
       has_lines "$("$PSQL" "$DSN" -XAtq -c 'SELECT DISTINCT meter FROM custom_usage')" '^seats$' '^api-calls$'
 
       "$HARNESS" prometheus down

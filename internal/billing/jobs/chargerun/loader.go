@@ -57,6 +57,9 @@ func (l loader) load(ctx context.Context, runHour time.Time) (plan, error) {
 	if err := l.planCustomMeters(ctx, &p, snap); err != nil {
 		return p, err
 	}
+	if err := l.planHolds(ctx, p, snap); err != nil {
+		return p, err
+	}
 	for _, s := range p.subs {
 		s.releasable = s.chargeable() && s.awaitingRelease && s.releaseBlocker(p.pinned) == charge.Blocker{}
 	}

@@ -1,8 +1,11 @@
 package metering
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,11 +25,12 @@ const (
 	// ReasonMeterFailed reports hours that could not be measured or priced. Later runs retry them.
 	ReasonMeterFailed = "MeterFailed"
 
-	// ReasonUsageMissing reports past hours in which the health query was empty. Later runs
-	// measure them again.
+	// ReasonUsageMissing reports past hours in which the health query was empty or an exporter
+	// was down. Later runs measure them again.
 	ReasonUsageMissing = "UsageMissing"
 
-	// ReasonHourIncomplete reports final hours whose samples did not arrive in time.
+	// ReasonHourIncomplete reports final hours whose samples did not arrive in time, or whose
+	// hold has expired.
 	ReasonHourIncomplete = "HourIncomplete"
 
 	// ReasonUsageUncounted reports counter values that were left out to avoid overbilling.
@@ -34,6 +38,9 @@ const (
 
 	// ReasonDuplicateSeries reports counters that look like copies of each other.
 	ReasonDuplicateSeries = "DuplicateSeries"
+
+	// ReasonUsageHeld reports namespaces whose hours stay provisional because of their series.
+	ReasonUsageHeld = "UsageHeld"
 )
 
 // An outcome accumulates what happened to a meter, so that a run emits one event per
@@ -45,6 +52,10 @@ type outcome struct {
 	failure error // The first.
 
 	doubtful, incomplete, late, final []time.Time
+	revised                           []time.Time // Held hours of which more is uncounted now.
+
+	// Doubts about namespaces: those that began to hold an hour, those that stay on record, and late samples.
+	held, expired, lateUsage []postgres.MeterDoubt
 
 	// Of the final hours.
 	total             decimal.Decimal
@@ -65,6 +76,9 @@ func (o *outcome) add(before postgres.MeasuredHour, after *measuredHour) {
 		if r.Unbilled {
 			o.late = append(o.late, r.Hour)
 		}
+		for _, d := range r.Doubts {
+			o.lateUsage = append(o.lateUsage, postgres.MeterDoubt{Ruling: d, Hour: r.Hour})
+		}
 	}
 	if !after.Settled() {
 		if after.Doubt != "" && before.Doubt == "" {
@@ -79,6 +93,23 @@ func (o *outcome) add(before postgres.MeasuredHour, after *measuredHour) {
 	o.total = o.total.Add(after.summary.Total)
 	o.uncounted.Add(after.summary.Uncounted)
 	o.copies.Add(after.summary.Copies)
+}
+
+// addDoubts records how the doubts about the namespaces of an hour have changed.
+func (o *outcome) addDoubts(h time.Time, before, after []series.Ruling) {
+	known := map[doubtKey]bool{}
+	for _, d := range before {
+		known[keyOf(d.Doubt)] = true
+	}
+	for _, d := range after {
+		switch {
+		case d.AllNamespaces:
+		case !d.Held:
+			o.expired = append(o.expired, postgres.MeterDoubt{Ruling: d, Hour: h})
+		case !d.Cause.Routine() && !known[keyOf(d.Doubt)]:
+			o.held = append(o.held, postgres.MeterDoubt{Ruling: d, Hour: h})
+		}
+	}
 }
 
 // report emits the events for the hours that the run has committed, and returns an error
@@ -98,10 +129,12 @@ func (m *meterRun) report(ctx context.Context) error {
 		warnf(ReasonHourIncomplete, "the health query stayed empty for part of %s; the final charges may be too low", collection.DescribeHours(o.incomplete))
 	}
 	if len(o.late) > 0 {
-		warnf(ReasonHourIncomplete, "samples for %s arrived too late to be billed; the final charges may be too low. Raise SETTLE_DELAY", collection.DescribeHours(o.late))
+		warnf(ReasonHourIncomplete, "samples for %s arrived too late to be billed%s; the final charges may be too low. Raise SETTLE_DELAY",
+			collection.DescribeHours(ascending(o.late)), m.describeLate(o.lateUsage))
 	}
+	m.reportDoubts(ctx)
 	if o.uncounted.Series > 0 {
-		e := execution.Warning(ReasonUsageUncounted, collection.DescribeHours(o.final)+": "+m.meter.DescribeUncounted(o.uncounted, m.unit))
+		e := execution.Warning(ReasonUsageUncounted, collection.DescribeHours(ascending(o.final, o.revised))+": "+m.meter.DescribeUncounted(o.uncounted, m.unit))
 		if o.uncounted.Amount.Mul(decimal.FromInt(100)).Cmp(o.total) < 0 {
 			// Ordinary pod churn leaves less than 1% uncounted, which needs no warning.
 			e = execution.Normal(e.Reason, e.Message)
@@ -114,8 +147,49 @@ func (m *meterRun) report(ctx context.Context) error {
 	if o.failure == nil {
 		return nil
 	}
+	slices.SortFunc(o.failed, time.Time.Compare)
 	warnf(ReasonMeterFailed, "cannot collect %s: %v", collection.DescribeHours(o.failed), o.failure)
 	return fmt.Errorf("meter %q: cannot collect %s: %w", m.ledger.Meter, collection.DescribeHours(o.failed), o.failure)
+}
+
+func ascending(hours ...[]time.Time) []time.Time {
+	all := slices.Concat(hours...)
+	slices.SortFunc(all, time.Time.Compare)
+	return slices.CompactFunc(all, time.Time.Equal)
+}
+
+// describeLate names the namespace that has most of the late usage, if the amounts are known.
+func (m *meterRun) describeLate(late []postgres.MeterDoubt) string {
+	if len(late) == 0 {
+		return ""
+	}
+	most := slices.MaxFunc(late, func(a, b postgres.MeterDoubt) int { return a.AtStake.Cmp(b.AtStake) })
+	return fmt.Sprintf(", such as %s %s of namespace %.63q", m.meter.Quantity(most.AtStake), m.unit, most.Namespace)
+}
+
+// holdReasons has the reasons of the holds that are not reported as [ReasonUsageHeld].
+var holdReasons = map[series.Cause]string{series.SuspectedCopy: ReasonDuplicateSeries, series.ExporterDown: ReasonUsageMissing}
+
+// reportDoubts emits one event per cause for the new holds, and one for the expired ones.
+func (m *meterRun) reportDoubts(ctx context.Context) {
+	for _, same := range byCause(m.outcome.held) {
+		m.event(ctx, execution.Warning(cmp.Or(holdReasons[same[0].Cause], ReasonUsageHeld), fmt.Sprintf(
+			"usage is held for up to EMPTY_CONFIRM_AFTER (%s) in %s", m.Settings.Limits.ConfirmAfter, execution.DescribeDoubts(same))))
+	}
+	for _, same := range byCause(m.outcome.expired) {
+		m.event(ctx, execution.HoldsExpired(same))
+	}
+}
+
+func byCause(doubts []postgres.MeterDoubt) (groups [][]postgres.MeterDoubt) {
+	all := map[series.Cause][]postgres.MeterDoubt{}
+	for _, d := range doubts {
+		all[d.Cause] = append(all[d.Cause], d)
+	}
+	for _, cause := range slices.Sorted(maps.Keys(all)) {
+		groups = append(groups, all[cause])
+	}
+	return groups
 }
 
 func (m *meterRun) reportMissed(ctx context.Context, hours []time.Time) {
@@ -144,4 +218,16 @@ func (r *run) emit(ctx context.Context, e execution.Event) {
 
 func (r *run) events() execution.EventWriter {
 	return execution.EventWriter{Client: r.Kube, Clock: r.Clock, Log: r.Log, Component: "finops-meter-collector", Timeout: r.Settings.Timeouts.Kubernetes}
+}
+
+// addReview records a revised hour. summary is the measurement that it comes from.
+func (o *outcome) addReview(before postgres.MeasuredHour, after *postgres.Revision, summary series.Summary) {
+	o.hours++
+	more := summary.Uncounted
+	more.Amount = after.Uncounted.Sub(before.Uncounted)
+	if more.Amount.Sign() > 0 {
+		o.revised = append(o.revised, after.Hour)
+		o.total = o.total.Add(summary.Total)
+		o.uncounted.Add(more)
+	}
 }

@@ -170,7 +170,7 @@ func (f *fixture) wantEvents(want ...string) {
 func (f *fixture) replay(now string) {
 	f.Helper()
 	const versions = `
-		SELECT xmin::text FROM custom_usage UNION ALL SELECT xmin::text FROM custom_meter_hours
+		SELECT xmin::text FROM custom_usage UNION ALL SELECT xmin::text FROM custom_meter_hours UNION ALL SELECT xmin::text FROM custom_doubts
 		UNION ALL SELECT xmin::text FROM custom_meters UNION ALL SELECT xmin::text FROM pricebooks ORDER BY 1`
 	before := f.query(versions)
 	f.run(now)

@@ -2,17 +2,18 @@ package metering
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/spool"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
@@ -73,9 +74,15 @@ func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error
 	for _, r := range after.Rechecked {
 		record := m.at(r.Hour)
 		record.FinalSamples = r.Samples
+		if r.Unbilled {
+			record.Doubt = cmp.Or(record.Doubt, collection.ArrivedLate)
+		}
 		m.hours[r.Hour.Unix()] = record
 	}
+	m.holds[h.Unix()] = heldOf(after.Doubts)
+	m.searched = m.searched || after.Settled()
 	m.outcome.add(before, after)
+	m.outcome.addDoubts(h, nil, after.Doubts)
 	return nil, nil
 }
 
@@ -100,16 +107,16 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 		entry.DoubtedAt = &before.UpdatedAt
 	}
 	after := &measuredHour{Measurement: postgres.Measurement{
-		MeasuredHour: postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true},
+		MeasuredHour: postgres.MeasuredHour{Hour: h, BookID: m.bookID(h), VersionID: m.ledger.VersionID, UpdatedAt: m.Started, SameSource: true, Revisable: true},
 		SumPerUnit:   m.meter.SumPerUnit(),
 	}}
-	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, len(outages) == 0, m.Pinned, m.Started)
+	after.State, after.Doubt = m.Settings.Limits.MeterState(entry, !anyGeneral(outages), m.Pinned, m.Started)
 	if m.held(h) || m.checkRates(h) != nil {
 		after.State = collection.Open
 	}
 
 	var late lateSamples
-	if after.State == collection.Final && m.meter.Kind == meter.Counter {
+	if after.State == collection.Final {
 		if late, err = m.findLateSamples(ctx, h); err != nil {
 			return nil, err
 		}
@@ -125,9 +132,20 @@ func (m *meterRun) measure(ctx context.Context, h time.Time, rows io.Writer) (*m
 		_, err := out.Write(encoded)
 		return err
 	})
+	if err != nil {
+		return nil, err
+	}
 	after.Rows = after.summary.Rows
 	after.Samples = after.summary.Samples
 	after.Digest = digest.Sum(nil)
 	after.Uncounted = after.summary.Uncounted.Amount
-	return after, err
+	if after.State == collection.Final {
+		after.Doubts = series.Hold(slices.Concat(outages, after.summary.Doubts), m.waiting(h), m.Settings.Limits.HoldExpired(h, m.Started))
+	}
+	return after, nil
+}
+
+// anyGeneral reports whether a doubt cannot be traced to namespaces.
+func anyGeneral(doubts []series.Doubt) bool {
+	return slices.ContainsFunc(doubts, func(d series.Doubt) bool { return d.AllNamespaces })
 }

@@ -3,7 +3,8 @@
 //
 // A run covers its scheduled (pinned) hour and the earlier ones that are not settled. Each
 // meter and hour is one transaction, so runs are safe to interrupt, and a run that finds
-// nothing new writes nothing.
+// nothing new writes nothing. A doubt holds only its namespace: the hour is settled, and later
+// runs review the held namespaces.
 package metering
 
 import (
@@ -94,7 +95,12 @@ func (r *run) do(ctx context.Context) error {
 	if _, err := postgres.EnsureMonths(ctx, r.Pool, r.Settings.Limits.Oldest(r.Pinned), r.Pinned); err != nil {
 		return err
 	}
+	expired, err := postgres.ExpireHolds(ctx, r.Pool, r.clusterID, r.Settings.Limits.Oldest(r.Pinned))
+	if err != nil {
+		return err
+	}
 	for _, m := range meters {
+		m.outcome.expired = slices.DeleteFunc(slices.Clone(expired), func(d postgres.MeterDoubt) bool { return d.Meter != m.ledger.Meter })
 		if err := m.plan(ctx); err != nil {
 			return err
 		}

@@ -54,7 +54,10 @@ func TestRuns(t *testing.T) {
 		"Gauge": testGauge, "Edit": testEdit, "SettleDelay": testSettleDelay, "Doubt": testDoubt, "BadMeters": testBadMeters,
 		"GivenUp": testGivenUp, "Deleted": testDeleted, "Slow": testSlow, "Interrupted": testInterrupted, "TooManyMeters": testTooManyMeters,
 		"OneSlowHour": testOneSlowHour, "CounterGap": testCounterGap, "LateSamples": testLateSamples, "Containers": testContainers, "Seeded": testSeeded,
-		"UnsuitableRate": testUnsuitableRate,
+		"UnsuitableRate": testUnsuitableRate, "HoldExpires": testHoldExpires, "HoldIsReleased": testHoldIsReleased,
+		"HoldKeepsItsDivisor": testHoldKeepsItsDivisor, "HoldSurvivesLostData": testHoldSurvivesLostData, "HoldOfFailingMeter": testHoldOfFailingMeter,
+		"HeldCounter": testHeldCounter, "HeldCounterOfEarlierRelease": testHeldCounterOfEarlierRelease, "HeldCounterCarries": testHeldCounterCarries,
+		"LateGauge": testLateGauge, "Recreated": testRecreated,
 	} {
 		t.Run(name, func(t *testing.T) { test(newFixture(t, server), server) })
 	}
@@ -170,6 +173,7 @@ func testDoubt(f *fixture, server *promtest.Server) {
 	f.run("5h")
 	f.wantHours("m", "0 final 2", "1 final unhealthy 1.0333333333333333", "2 final 2", "3 final 2", "4 open unhealthy", "5 open")
 	f.wantEvents("Warning HourIncomplete", "Warning UsageMissing")
+	f.wantDoubts("1 * exporter_down 0 60")
 }
 
 func testBadMeters(f *fixture, server *promtest.Server) {
@@ -185,15 +189,17 @@ func testBadMeters(f *fixture, server *promtest.Server) {
 	f.meter("rate", counter("rate(one[5m])"))
 	f.meter("health", v1alpha1.PrometheusSource{Type: v1alpha1.MetricTypeGauge, Query: "one", HealthQuery: "up{"})
 	syntax := f.meter("syntax", gauge("sum(one"))
-	f.fail("2h", "has the value NaN at 2026-04-01T00:10:00Z", "has the value +Inf", "has the value -1", "must be a series selector",
+	f.fail("2h", "must be a series selector",
 		"spec.prometheus.healthQuery: the query was rejected", `meter "syntax": cannot collect 2 hours`, "unclosed left parenthesis",
 		`meter "classes": cannot collect hour 2026-04-01T00:00:00Z: spec.prometheus.query: limit exceeded: label size has more than 200 values; choose`)
-	f.wantEvents(slices.Repeat([]string{"Warning MeterFailed"}, 7)...)
+	f.wantEvents(slices.Concat(slices.Repeat([]string{"Warning MeterFailed"}, 4), slices.Repeat([]string{"Warning UsageHeld"}, 3))...)
+	f.equal([]string{"infinite +Inf", "nan NaN", "negative -1"},
+		f.query(`SELECT DISTINCT meter || substring(detail, 'has the value( \S+)') FROM custom_doubts WHERE held ORDER BY 1`))
 	f.wantHours("good", "0 final 1", "1 final 1", "2 open")
-	f.wantHours("nan", "0 failed", "1 final 1", "2 open")
+	f.wantHours("nan", "0 final 0.98333333333333333333", "1 final 1", "2 open")
 
 	f.edit(syntax, "sum(one)")
-	f.fail("2h", `meter "nan"`)
+	f.fail("2h", `meter "rate"`)
 	f.wantHours("syntax", "0 final 1", "1 final 1", "2 open")
 }
 
@@ -333,8 +339,11 @@ func testLateSamples(f *fixture, server *promtest.Server) {
 	other.Labels["pod"] = "batch"
 	server.Load(f, other)
 	f.run("4h")
-	f.wantHours("named", "0 final 58", "1 final late 59", "2 final 63", "3 empty", "4 open")
-	f.wantEvents("Warning HourIncomplete")
+	for _, name := range []string{"named", "any"} {
+		f.wantHours(name, "0 final 58", "1 final late 59", "2 final 63", "3 empty", "4 open")
+	}
+	f.wantDoubts("1 shop late 9 0", "1 shop late 9 0")
+	f.wantEvents("Warning HourIncomplete", "Warning HourIncomplete")
 	f.run("5h")
 	f.wantEvents()
 }

@@ -38,6 +38,10 @@ type meterRun struct {
 	hours       map[int64]postgres.MeasuredHour // The ledger by Unix time, kept up to date.
 	due         []time.Time
 
+	holds, late map[int64][]series.Ruling // The held doubts and the late samples by Unix time, kept up to date.
+	reviews     [][]time.Time             // The held hours that are left to review; see planReviews.
+	searched    bool                      // The run has looked for late samples in the lookback window.
+
 	failedBefore, slowFailures int
 	outcome                    outcome
 }
@@ -68,13 +72,18 @@ func (m *meterRun) plan(ctx context.Context) error {
 			m.due = append(m.due, h)
 		}
 	}
-	return nil
+	return m.planReviews(ctx, oldest)
 }
 
 func (m *meterRun) at(h time.Time) postgres.MeasuredHour { return m.hours[h.Unix()] }
 
-// collectNext collects one hour and reports whether more are due. A failed hour is no error.
+// collectNext reviews some held hours or collects one hour, and reports whether more are due. A
+// failed hour is no error.
 func (m *meterRun) collectNext(ctx context.Context) (bool, error) {
+	// A slow review leaves the other attempt to the hours that are not settled.
+	if len(m.reviews) > 0 && m.refusal == nil && m.slowFailures == 0 {
+		return true, m.reviewNext(ctx)
+	}
 	m.due = slices.DeleteFunc(m.due, func(h time.Time) bool {
 		// After a slow failure, the other attempt goes to an hour that has not been slow yet.
 		return m.slowFailures >= maxSlowFailures || m.slowFailures > 0 && wasSlow(m.at(h))
@@ -99,12 +108,16 @@ func (m *meterRun) collectNext(ctx context.Context) (bool, error) {
 	if failure == nil {
 		return true, nil
 	}
+	m.noteFailure(h, failure)
+	return true, m.ledger.Fail(ctx, m.Pool, h, m.bookID(h), failure, m.Started)
+}
+
+func (m *meterRun) noteFailure(h time.Time, failure error) {
 	if slices.ContainsFunc(slowErrors, func(slow error) bool { return errors.Is(failure, slow) }) {
 		m.slowFailures++
 	}
 	m.Log.Error(failure, "Cannot collect hour; the next run retries it", "meter", m.ledger.Meter, "hour", h.Format(time.RFC3339))
 	m.outcome.fail(h, failure)
-	return true, m.ledger.Fail(ctx, m.Pool, h, m.bookID(h), failure, m.Started)
 }
 
 var slowErrors = []error{measure.ErrTimeout, series.ErrLimit}

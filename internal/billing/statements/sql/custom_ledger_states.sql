@@ -26,7 +26,11 @@ WITH meters AS (
      GROUP BY 1, 2, 3
 )
 SELECT u.meter, h.hour, coalesce(l.state, '') AS state, coalesce(l.doubt, '') AS doubt, u.declared,
-       h.hour + interval '1 hour' <= u.created_at AS before_meter
+       h.hour + interval '1 hour' <= u.created_at AS before_meter,
+       CASE WHEN l.doubt IN ('unhealthy', 'late') THEN EXISTS (
+            SELECT FROM custom_doubts AS d
+             WHERE (d.cluster_id, d.hour, d.meter) = (l.cluster_id, l.hour, l.meter)
+               AND CASE l.doubt WHEN 'late' THEN d.cause = 'late' ELSE d.all_namespaces END) ELSE false END AS estimated
   FROM used AS u
   JOIN generate_series(@from, least(@to::timestamptz, @now::timestamptz) - interval '1 hour', interval '1 hour') AS h (hour)
     ON u.active && tstzrange(h.hour, h.hour + interval '1 hour')

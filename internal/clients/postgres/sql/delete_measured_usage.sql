@@ -1,1 +1,2 @@
-DELETE FROM custom_usage WHERE cluster_id = @cluster_id AND meter = @meter AND hour = @hour;
+DELETE FROM custom_usage
+ WHERE cluster_id = @cluster_id AND meter = @meter AND hour = @hour AND (@namespaces::text[] IS NULL OR namespace = ANY (@namespaces::text[]));

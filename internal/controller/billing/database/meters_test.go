@@ -24,6 +24,9 @@ func TestMeterMetrics(t *testing.T) {
 	db.Exec("UPDATE custom_meter_hours SET doubt = 'no_items' WHERE hour IN ($1, $2)", at("2026-04-01T05"), at("2026-04-01T07"))
 	db.Exec(`INSERT INTO custom_unbilled (cluster_id, meter, hour, counted_at, reason, quantity)
 		SELECT 'default', 'gpu', h, h + '1h', 'NoRate', 1.5 FROM unnest('{2026-03-30T00:00Z, 2026-04-01T04:00Z, 2026-04-01T05:00Z}'::timestamptz[]) AS h`)
+	db.Exec(`INSERT INTO custom_doubts (cluster_id, meter, hour, since, namespace, cause, held)
+		SELECT 'default', 'gpu', '2026-04-01T05:00Z', now(), *
+		  FROM (VALUES ('a', 'copies', true), ('a', 'invalid', true), ('b', 'unconfirmed', true), ('c', 'late', false), ('d', 'copies', false)) AS d`)
 
 	w := &Watcher{scope: postgres.Scope{ClusterID: billingtest.Cluster}, limits: collection.Limits{BackfillHours: 72}}
 	f, err := w.readMeters(t.Context(), db.Pool, at("2026-04-01T10"))
@@ -47,6 +50,8 @@ func TestMeterMetrics(t *testing.T) {
 		"finops_custom_meter_failed_hours":      "disk=0;gpu=1;",
 		"finops_custom_meter_doubtful_hours":    "disk=0;gpu=1;",
 		"finops_custom_meter_incomplete_hours":  "disk=0;gpu=1;",
+		"finops_custom_meter_held_doubts":       "disk=0;gpu=1;",
+		"finops_custom_meter_expired_doubts":    "disk=0;gpu=2;",
 		"finops_custom_meter_unbilled_quantity": "gpu=3;",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -43,6 +43,14 @@ func (s Source) Ignored() bool {
 	return s.Name == "" && s.Namespace == "" && (s.Kind == "" || s.Kind == kindPod)
 }
 
+// canSelect reports whether the source can match a series of a custom meter in a namespace.
+func (s Source) canSelect(namespace string) bool {
+	if s.Namespace != "" {
+		return s.Namespace == namespace
+	}
+	return !s.Ignored() && namespace != "" && !isPseudoNamespace(namespace)
+}
+
 // Selects reports whether the source matches w.
 func (s Source) Selects(w Workload) bool {
 	switch {

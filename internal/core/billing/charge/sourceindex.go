@@ -59,3 +59,27 @@ func (x SourceIndex[T]) Owners(w Workload) []T {
 	}
 	return owners
 }
+
+// A NamespaceIndex finds the owners whose spec.usageSources can select a series in a namespace.
+// Its key is the namespace of a source, which may be empty.
+type NamespaceIndex[T comparable] map[string][]ownedSource[T]
+
+// Add indexes all sources of an owner.
+func (x NamespaceIndex[T]) Add(sources []Source, owner T) {
+	for _, s := range sources {
+		x[s.Namespace] = append(x[s.Namespace], ownedSource[T]{s, owner})
+	}
+}
+
+// Owners returns each owner of a source that can select a series in the namespace once.
+func (x NamespaceIndex[T]) Owners(namespace string) []T {
+	var owners []T
+	seen := map[T]bool{}
+	for _, s := range slices.Concat(x[namespace], x[""]) {
+		if s.source.canSelect(namespace) && !seen[s.owner] {
+			seen[s.owner] = true
+			owners = append(owners, s.owner)
+		}
+	}
+	return owners
+}

@@ -81,6 +81,8 @@ type Calculator struct {
 	hasSources bool
 
 	expected bool // The end of active is not recorded yet.
+
+	heldFrom time.Time // The first hour in which it may pay for held usage, or zero.
 }
 
 // NewCalculator returns the calculator for an active period. Measured usage is charged
@@ -107,6 +109,15 @@ func (c Calculator) Expecting(end, finalEnd time.Time) Calculator {
 	c.expected = true
 	if c.fee != nil {
 		c.fee = new(c.terms.Fee.Apply(c.active))
+	}
+	return c
+}
+
+// HeldFrom returns the calculator for a Subscription that may pay for usage that is held in hour
+// h. Neither that hour nor a later one becomes final.
+func (c Calculator) HeldFrom(h time.Time) Calculator {
+	if c.heldFrom.IsZero() || h.Before(c.heldFrom) {
+		c.heldFrom = h
 	}
 	return c
 }

@@ -96,6 +96,9 @@ func (c Calculator) finalEnd(run Run) time.Time {
 			end = p.FinalBefore
 		}
 	}
+	if !c.heldFrom.IsZero() {
+		end = hour.Earlier(end, c.heldFrom)
+	}
 	return end
 }
 

@@ -1,9 +1,18 @@
 package collection
 
-import "time"
+import (
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+)
 
 // Settled reports whether a custom meter's hour will never be collected again.
 func Settled(s State, d Doubt) bool { return s == Final || s == Empty || d == Missed }
+
+// HoldExpired reports whether a doubt about a namespace no longer keeps hour h provisional.
+func (l Limits) HoldExpired(h, now time.Time) bool {
+	return !now.Before(h.Add(hour.Length + l.ConfirmAfter))
+}
 
 // MeterState returns the state and doubt of a custom meter's hour after it was measured.
 // As with allocations, a doubtful hour stays open until it is confirmed. An hour without

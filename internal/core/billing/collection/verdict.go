@@ -49,6 +49,10 @@ type HourFacts struct {
 	// custom meter did not exist then.
 	NotExpected bool
 
+	// These apply only to a custom meter's settled hour.
+	Doubted bool // The usage of some namespace may be too low.
+	Held    bool // The usage of some namespace can still change.
+
 	// These apply only to allocations. They also identify incomplete hours that were
 	// collected before the ledger recorded a Doubt.
 	GivenUp      bool // The entry's last error marks the hour as too old to fetch again.
@@ -78,6 +82,8 @@ func (f HourFacts) Verdict() Verdict {
 	}
 
 	switch {
+	case f.Held:
+		return HourProvisional
 	case f.givenUp():
 		return HourGivenUp
 	case f.State == Final || f.State == Empty:
@@ -109,7 +115,7 @@ func (f HourFacts) finalVerdict() Verdict {
 		return HourEmpty
 	case f.NoUsage:
 		return HourWithoutUsage
-	case f.Doubt != "" || f.FetchedEarly:
+	case f.Doubt != "" || f.Doubted || f.FetchedEarly:
 		return HourPartial
 	}
 	return HourComplete

@@ -91,18 +91,22 @@ func (b Balance) Validity() string {
 	return "no expiry"
 }
 
-func (s *Statement) meter(source meter.Name) meter.Definition {
+// meter describes a source of the Subscription with a uid.
+func (s *Statement) meter(source meter.Name, uid string) meter.Definition {
+	if i := slices.IndexFunc(s.ReplacedMeters, func(m ReplacedMeter) bool { return m.Name == source.Meter() && m.UID == uid }); i >= 0 {
+		return meter.Catalog{source.Meter(): s.ReplacedMeters[i].Custom}.Lookup(source)
+	}
 	if i := slices.IndexFunc(s.CustomMeters, func(m meter.Custom) bool { return m.Name == source.Meter() }); i >= 0 {
 		return meter.Catalog{source.Meter(): s.CustomMeters[i]}.Lookup(source)
 	}
 	return meter.Lookup(source)
 }
 
-func (s *Statement) title(source meter.Name) string {
+func (s *Statement) title(source meter.Name, uid string) string {
 	if source == meter.Subscription {
 		return "Subscription fee"
 	}
-	title := cmp.Or(s.meter(source).Title, string(source.Meter()))
+	title := cmp.Or(s.meter(source, uid).Title, string(source.Meter()))
 	if source.Class() != "" {
 		title += " (" + source.Class() + ")"
 	}
@@ -111,12 +115,12 @@ func (s *Statement) title(source meter.Name) string {
 
 func (s *Statement) description(l *Line) string {
 	if l.Kind == bill.KindCharge {
-		return s.title(l.Source())
+		return s.title(l.Source(), l.UID)
 	}
 	kind := l.Kind.Definition()
 	switch kind.Subject {
 	case bill.OfSource:
-		return kind.Name + ": " + s.title(l.Source())
+		return kind.Name + ": " + s.title(l.Source(), l.UID)
 	case bill.OfTerm:
 		return kind.Name + ": " + l.TermID
 	case bill.OfNothing:
@@ -132,7 +136,7 @@ func (s *Statement) unit(l *Line) string {
 		return ""
 	}
 	if l.Source() != meter.Subscription {
-		return s.meter(l.Source()).DisplayUnit
+		return s.meter(l.Source(), l.UID).DisplayUnit
 	}
 	count := strings.TrimRight(l.FeePeriod, "modhs")
 	unit := periodUnits[l.FeePeriod[len(count):]]
@@ -232,7 +236,7 @@ func (s *Statement) discountNote(l *Line) string {
 	}
 	titles := make([]string, len(l.Meters))
 	for i, m := range l.Meters {
-		titles[i] = s.title(m)
+		titles[i] = s.title(m, l.UID)
 	}
 	return note + " for " + strings.Join(titles, ", ") + "."
 }

@@ -20,7 +20,10 @@ type IssuerDetails struct {
 type Details struct {
 	Tenant       string         `json:"tenant,omitempty"`       // The tenant label of a namespace.
 	CustomMeters []meter.Custom `json:"customMeters,omitempty"` // Those of the lines, by name.
-	Credits      []Balance      `json:"credits,omitempty"`      // The prepaid credits of a BillingAccount.
+
+	// ReplacedMeters override CustomMeters if the lines use one name for several units or types.
+	ReplacedMeters []ReplacedMeter `json:"replacedMeters,omitempty"`
+	Credits        []Balance       `json:"credits,omitempty"` // The prepaid credits of a BillingAccount.
 
 	AccountDeleted bool `json:"accountDeleted,omitempty"` // At the close, so BillTo could not be corrected.
 }
@@ -132,4 +135,12 @@ type Step struct {
 	Description string    `json:"description"`
 	Amount      string    `json:"amount"`   // In currency units.
 	Subtotal    string    `json:"subtotal"` // Of this step and those before it.
+}
+
+// A ReplacedMeter describes a custom meter as it was for one Subscription, before a CustomMeter
+// with another unit or type took its name.
+type ReplacedMeter struct {
+	meter.Custom
+
+	UID string `json:"uid"`
 }

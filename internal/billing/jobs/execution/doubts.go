@@ -1,0 +1,33 @@
+package execution
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+)
+
+// DescribeDoubts names the namespace, hour, cause and detail of the first doubt, and counts the others.
+func DescribeDoubts(doubts []postgres.MeterDoubt) string {
+	// The API server limits the message of some events to 1 kB.
+	const maxDetail = 512
+
+	first := &doubts[0]
+	text := fmt.Sprintf("namespace %.63q, hour %s, cause %s", first.Namespace, first.Hour.UTC().Format(time.RFC3339), first.Cause)
+	if len(doubts) > 1 {
+		text += fmt.Sprintf(" (and %d more in the table custom_doubts)", len(doubts)-1)
+	}
+	switch {
+	case first.Detail == "":
+		return text
+	case len(first.Detail) > maxDetail:
+		return text + ": " + strings.ToValidUTF8(first.Detail[:maxDetail], "") + "…"
+	}
+	return text + ": " + first.Detail
+}
+
+// HoldsExpired returns the event for doubts that stay on record.
+func HoldsExpired(doubts []postgres.MeterDoubt) Event {
+	return Warning("HourIncomplete", "the lowest reading is final and may be too low in "+DescribeDoubts(doubts))
+}

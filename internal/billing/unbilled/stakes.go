@@ -1,0 +1,163 @@
+package unbilled
+
+import (
+	"context"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+)
+
+// A Stake is what a doubt may have kept off the charges of one Subscription.
+type Stake struct {
+	charge.Stake
+
+	UID       string
+	VersionID int64
+	Namespace string // Of the usage. Empty if the Subscription's sources name none and select no usage.
+	Currency  string
+}
+
+// EachStake calls visit with each doubt of a period that concerns a Subscription, and with its
+// stakes, ordered by meter and hour. Unknown minutes are estimated from the period's usage.
+func EachStake(ctx context.Context, snap *store.Snapshot, p bill.Period, now time.Time, visit func(*postgres.PricedDoubt, []Stake) error) error {
+	a := appraisal{hours: postgres.Hours{First: p.From, End: p.To}}
+	doubts, err := postgres.PricedDoubts(ctx, snap.Tx, snap.ClusterID, a.hours)
+	if err != nil {
+		return err
+	}
+	if len(doubts) == 0 {
+		return nil
+	}
+	if err := a.readPayers(ctx, snap, p, hour.Later(now, p.From)); err != nil {
+		return err
+	}
+	if err := a.readPeaks(ctx, snap, doubts); err != nil {
+		return err
+	}
+	if a.books, err = postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID); err != nil {
+		return err
+	}
+	for i := range doubts {
+		stakes := a.stakes(&doubts[i])
+		if len(stakes) == 0 {
+			continue
+		}
+		if err := visit(&doubts[i], stakes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// An appraisal holds what is needed to price the doubts of a period.
+type appraisal struct {
+	hours  postgres.Hours
+	books  charge.PriceBooks
+	payers charge.NamespaceIndex[*span]
+	named  map[*span][]string // The namespace of each source of a payer, which may be empty.
+	peaks  map[meter.Name]map[string]charge.Peaks
+}
+
+func (a *appraisal) readPayers(ctx context.Context, snap *store.Snapshot, p bill.Period, now time.Time) error {
+	hours, err := readHours(ctx, snap, p, now)
+	if err != nil {
+		return err
+	}
+	spans, err := readSpans(ctx, snap, hours)
+	if err != nil {
+		return err
+	}
+	a.payers = charge.NamespaceIndex[*span]{}
+	a.named = map[*span][]string{}
+	spans = slices.DeleteFunc(spans, func(s span) bool { return len(s.custom) == 0 })
+	return eachSources(ctx, snap, spans, func(s *span, sources []charge.Source) {
+		a.payers.Add(sources, s)
+		for _, source := range sources {
+			a.named[s] = append(a.named[s], source.Namespace)
+		}
+	})
+}
+
+// readPeaks reads the largest hours of the namespaces whose usage is unknown for some time.
+func (a *appraisal) readPeaks(ctx context.Context, snap *store.Snapshot, doubts []postgres.PricedDoubt) error {
+	wanted := map[meter.Name][]string{}
+	all := map[meter.Name]bool{}
+	for i := range doubts {
+		if d := &doubts[i]; d.UnknownMinutes > 0 || d.AllNamespaces {
+			wanted[d.Meter] = append(wanted[d.Meter], d.Namespace)
+			all[d.Meter] = all[d.Meter] || d.AllNamespaces
+		}
+	}
+	a.peaks = map[meter.Name]map[string]charge.Peaks{}
+	for name, namespaces := range wanted {
+		slices.Sort(namespaces)
+		if all[name] {
+			namespaces = nil
+		}
+		peaks, err := postgres.MeterLedger{ClusterID: snap.ClusterID, Meter: name}.Peaks(ctx, snap.Tx, a.hours, slices.Compact(namespaces))
+		if err != nil {
+			return err
+		}
+		byNamespace := map[string]charge.Peaks{}
+		for _, p := range peaks {
+			if byNamespace[p.Namespace] == nil {
+				byNamespace[p.Namespace] = charge.Peaks{}
+			}
+			byNamespace[p.Namespace][p.Class] = p.Quantity
+		}
+		a.peaks[name] = byNamespace
+	}
+	return nil
+}
+
+// stakes returns the stakes that are not zero.
+func (a *appraisal) stakes(d *postgres.PricedDoubt) (stakes []Stake) {
+	book := a.books[d.BookID]
+	add := func(s *span, namespace string) {
+		first, end := charge.ActiveMinutes(s.Active, d.Hour)
+		i := slices.IndexFunc(s.custom, func(m charge.Meter) bool { return m.Name == d.Meter })
+		if i < 0 || first == end || d.Hour.Before(s.FirstWindow) || !d.Hour.Before(s.EndWindow) {
+			return
+		}
+		if stake := a.price(d, namespace, s.custom[i], book.Custom); !stake.IsZero() {
+			stakes = append(stakes, Stake{Stake: stake, UID: s.UID, VersionID: s.VersionID, Namespace: namespace, Currency: book.Currency})
+		}
+	}
+	if !d.AllNamespaces {
+		for _, s := range a.payers.Owners(d.Namespace) {
+			add(s, d.Namespace)
+		}
+		return stakes
+	}
+
+	hasUsage := map[*span]bool{}
+	for namespace := range a.peaks[d.Meter] {
+		for _, s := range a.payers.Owners(namespace) {
+			hasUsage[s] = true
+			add(s, namespace)
+		}
+	}
+	for s, namespaces := range a.named {
+		if !hasUsage[s] {
+			add(s, namespaces[0])
+		}
+	}
+	return stakes
+}
+
+func (a *appraisal) price(d *postgres.PricedDoubt, namespace string, m charge.Meter, rates pricing.CustomRates) charge.Stake {
+	peaks := a.peaks[d.Meter][namespace]
+	if namespace == "" {
+		peaks = nil // Series without a namespace say nothing about a payer.
+	}
+	missing := charge.Shortfall{Hour: d.Hour, Class: d.Class, Quantity: new(big.Rat).Quo(d.AtStake.Rat(), d.SumPerUnit), UnknownMinutes: d.UnknownMinutes}
+	return missing.Price(m, rates, peaks)
+}

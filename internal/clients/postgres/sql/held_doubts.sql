@@ -1,0 +1,3 @@
+{{meter_doubts}}
+   AND held
+ ORDER BY meter, hour, namespace, class, cause;
