@@ -19,7 +19,7 @@ const (
 
 var (
 	selectorStart = regexp.MustCompile(`^` + space + `([a-zA-Z_:][a-zA-Z0-9_:]*)?` + space + `(\{)?` + space)
-	selectorEnd   = regexp.MustCompile(`^\}` + space + `$`)
+	selectorEnd   = regexp.MustCompile(`^\}` + space)
 	nextMatcher   = regexp.MustCompile(`^([a-zA-Z_][a-zA-Z0-9_]*|` + quoted + `)` + space + `(?:(=~|!~|!=|=)` + space + `(` + quoted + `))?` + space + `(,?)` + space)
 	plainLabel    = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
 )
@@ -36,14 +36,20 @@ type matcher struct{ label, operator, value string }
 // ParseSelector splits a selector into its matchers, which Prometheus validates. The only
 // error is [ErrNotSelector].
 func ParseSelector(query string) (Selector, error) {
-	start := selectorStart.FindStringSubmatch(query)
-	s := Selector{name: start[1]}
-	rest := query[len(start[0]):]
+	s, rest, ok := cutSelector(query)
+	if !ok || rest != "" {
+		return Selector{}, ErrNotSelector
+	}
+	return s, nil
+}
+
+// cutSelector splits text after a leading selector and the space around it.
+func cutSelector(text string) (s Selector, rest string, ok bool) {
+	start := selectorStart.FindStringSubmatch(text)
+	s.name = start[1]
+	rest = text[len(start[0]):]
 	if start[2] == "" {
-		if s.name == "" || rest != "" {
-			return Selector{}, ErrNotSelector
-		}
-		return s, nil
+		return s, rest, s.name != ""
 	}
 	for more := true; more; {
 		m := nextMatcher.FindStringSubmatch(rest)
@@ -54,10 +60,8 @@ func ParseSelector(query string) (Selector, error) {
 		rest = rest[len(m[0]):]
 		more = m[4] != ""
 	}
-	if !selectorEnd.MatchString(rest) {
-		return Selector{}, ErrNotSelector
-	}
-	return s, nil
+	end := selectorEnd.FindString(rest)
+	return s, rest[len(end):], end != ""
 }
 
 // String returns the selector without comments.
@@ -80,6 +84,18 @@ func (s Selector) Metric() string {
 		}
 	}
 	return s.name
+}
+
+// requires reports whether the selector has the matcher label="value".
+func (s Selector) requires(label, value string) bool {
+	return slices.ContainsFunc(s.matchers, func(m matcher) bool {
+		return m.label == label && m.operator == "=" && m.value[1:len(m.value)-1] == value
+	})
+}
+
+// restricts reports whether the selector has a matcher for a label.
+func (s Selector) restricts(label string) bool {
+	return slices.ContainsFunc(s.matchers, func(m matcher) bool { return m.label == label })
 }
 
 // cAdvisor reports whether the selector is for cAdvisor's metrics.

@@ -1,0 +1,138 @@
+package measure_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/measure"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+	"github.com/provider-finops/provider-finops/internal/testkit/promtest"
+)
+
+// A monitored is a Prometheus whose queries are counted. Times are minutes since start.
+type monitored struct {
+	*promtest.Server
+
+	client  *prometheus.Client
+	start   time.Time
+	queries int
+}
+
+func startMonitored(t *testing.T) *monitored {
+	t.Helper()
+	server := promtest.Start(t)
+	client, err := prometheus.New(prometheus.Config{URL: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &monitored{Server: server, client: client, start: time.Date(2027, 1, 15, 10, 0, 0, 0, time.UTC)}
+}
+
+func (m *monitored) Each(ctx context.Context, q prometheus.Query, visit func(*series.Series) error) error {
+	m.queries++
+	return m.client.Each(ctx, q, visit)
+}
+
+func (m *monitored) at(minute int) time.Time { return m.start.Add(time.Duration(minute) * time.Minute) }
+
+// A stretch is a value from one minute to another.
+type stretch struct{ from, to, value int }
+
+// series returns a series such as "up job=a", with a staleness marker after each stretch.
+func (m *monitored) series(text string, stretches ...stretch) promtest.Series {
+	fields := strings.Fields(text)
+	s := promtest.Series{Name: fields[0], Labels: map[string]string{}}
+	for _, field := range fields[1:] {
+		name, value, _ := strings.Cut(field, "=")
+		s.Labels[name] = value
+	}
+	for _, part := range stretches {
+		s.Samples = append(s.Samples, promtest.Constant(m.at(part.from), m.at(part.to), time.Minute, float64(part.value))...)
+		s.Samples = append(s.Samples, promtest.Stale(m.at(part.to).Add(time.Second)))
+	}
+	return s
+}
+
+func TestOutages(t *testing.T) {
+	m := startMonitored(t)
+	always := stretch{-120, 120, 1}
+	failing := []stretch{{-120, 10, 1}, {11, 50, 0}, {51, 120, 1}}
+	interrupted := []stretch{{-120, 10, 1}, {51, 120, 1}}
+	for _, job := range []string{"steady", "shards", "spot", "away", "idle", "dead", "set", "ha"} {
+		m.Load(t, m.series("up instance=ok job="+job, always), m.series(job+" instance=ok namespace=other job="+job, always))
+	}
+	m.Load(t,
+		m.series("up job=shards instance=a", failing...),
+		m.series("shards job=shards instance=a namespace=shop team=red", interrupted...),
+		m.series("shards job=shards instance=a namespace=left", stretch{-120, -30, 1}),
+		m.series("recorded namespace=shop", always),
+		m.series("up job=spot instance=b", stretch{-120, 50, 1}, stretch{51, 62, 0}),
+		m.series("spot job=spot instance=b namespace=shop", stretch{-120, 50, 1}),
+		m.series("up job=away instance=c", stretch{-120, -70, 1}, stretch{11, 120, 1}),
+		m.series("away job=away instance=c namespace=shop", stretch{-120, -70, 1}),
+		m.series("up job=idle instance=d", failing...),
+		m.series("up job=dead instance=e", stretch{-120, 120, 0}),
+		m.series("up job=set instance=10.0.0.1:80 pod=set-0", stretch{-120, 10, 1}),
+		m.series("up job=set instance=10.0.0.2:80 pod=set-0", stretch{31, 120, 1}),
+		m.series("set job=set instance=10.0.0.1:80 namespace=shop", stretch{-120, 10, 1}),
+		m.series("up job=ha instance=ok prometheus_replica=b", failing...),
+		m.series("up job=only instance=f", failing...),
+		m.series("only job=only instance=f namespace=shop", interrupted...),
+		m.series("up job=late instance=g", stretch{-120, 40, 1}),
+		m.series("up job=resumed instance=h", stretch{-120, -30, 1}, stretch{0, 120, 1}),
+		m.series("up job=resumed instance=i", stretch{-120, -30, 1}, stretch{2, 120, 1}),
+		m.series("up job=broken instance=j", stretch{-120, 120, 0}),
+	)
+
+	cases := map[string]struct {
+		query, health, owner, want string
+		queries                    int // Zero means any number.
+	}{
+		"Healthy":            {query: "steady", health: `up{job="steady"} == 1`, queries: 1},
+		"HealthyExpression":  {query: "steady", health: `up{job="steady"} == 1 and on () steady`, queries: 2},
+		"UnrelatedTargets":   {query: "steady"},
+		"Shard":              {query: "sum by (namespace) (shards)", health: `up{job="shards"} == 1`, want: "shop:40"},
+		"ShardByDefault":     {query: "shards", want: "shop:40"},
+		"ZeroIsNotHealth":    {query: "shards", health: `up{job="shards"}`, want: "shop:40"},
+		"ShardInExpression":  {query: "shards", health: `up{job="shards"} == 1 and on () steady`, want: "shop:40"},
+		"AnyShardSuffices":   {query: "shards", health: `max(up{job="shards"}) == 1`},
+		"NamespaceLabel":     {query: "shards", health: `up{job="shards"} == 1`, owner: "team", want: "red:40"},
+		"RewrittenNamespace": {query: `label_replace(shards, "namespace", "$1", "team", "(.+)")`, want: "all:40"},
+		"RecordingRule":      {query: "recorded", health: `up{job="shards"} == 1`, want: "all:40"},
+		"RemovedNode":        {query: "spot", health: `up{job="spot"} == 1`},
+		"BackAfterHours":     {query: "away", health: `up{job="away"} == 1`, want: "shop:80"},
+		"TargetWithoutUsage": {query: "idle", health: `up{job="idle"} == 1`},
+		"NeverHealthy":       {query: "dead", health: `up{job="dead"} == 1`, want: "all:60"},
+		"PodWithNewAddress":  {query: "set", health: `up{job="set"} == 1`, want: "shop:20"},
+		"OneReplicaFails":    {query: "ha", health: `up{job="ha"} == 1`},
+		"OnlyExporter":       {query: "only", want: "shop:40"},
+		"SelectedJobIsDown":  {query: `broken{job="broken"}`, want: "all:60"},
+		"LateRemoteWrite":    {query: "late", health: `up{job="late"} == 1`, want: "all:20"},
+		"AfterEmptyHour":     {query: "resumed", health: `up{job="resumed"} == 1`},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			m.queries = 0
+			definition := &series.Definition{Kind: meter.Gauge, Query: tc.query, HealthQuery: tc.health, NamespaceLabel: tc.owner}
+			doubts, err := (&measure.Meter{Definition: definition, Source: m, Timeout: time.Minute}).Outages(t.Context(), series.Elapsed(m.start, m.at(90)))
+			var got []string
+			for _, d := range doubts {
+				if d.AllNamespaces {
+					d.Namespace += "all"
+				}
+				got = append(got, fmt.Sprintf("%s:%d", d.Namespace, d.UnknownMinutes))
+			}
+			if err != nil || strings.Join(got, " ") != tc.want {
+				t.Errorf("got %+v, %v, want %q", doubts, err, tc.want)
+			}
+			if tc.queries > 0 && m.queries != tc.queries {
+				t.Errorf("got %d queries, want %d", m.queries, tc.queries)
+			}
+		})
+	}
+}
