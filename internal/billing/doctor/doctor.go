@@ -95,6 +95,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"selectors", "crds", c.selectors},
 		{"currencies", "crds", c.currencies},
 		{"shared-contracts", "schema", c.sharedContracts},
+		{"false-resets", "schema", c.falseResets},
 	}
 	checks := make([]Check, len(steps))
 	passed := map[string]bool{"": true}
