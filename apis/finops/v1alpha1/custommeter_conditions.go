@@ -13,8 +13,8 @@ const (
 	// is not a selector.
 	ReasonInvalidQuery = "InvalidQuery"
 
-	// ReasonInvalidResult means that a value or label cannot be billed, or that the result
-	// exceeds a limit.
+	// ReasonInvalidResult means that no series can be billed, or that the result exceeds a
+	// limit.
 	ReasonInvalidResult = "InvalidResult"
 
 	// ReasonLabelMissing means that no series has the label namespace, or the class label.
@@ -40,6 +40,32 @@ const (
 
 	// ReasonTooManyMeters means that 100 older CustomMeters exist.
 	ReasonTooManyMeters = "TooManyMeters"
+)
+
+// TypeWellMonitored reports whether Prometheus has what a CustomMeter needs for right amounts.
+// It does not affect readiness. A meter has it once its queries have been found valid.
+const TypeWellMonitored = "WellMonitored"
+
+// Reasons for the WellMonitored condition. With several problems, it has that of the first.
+const (
+	// ReasonNoProblemFound means that none of the other reasons applies.
+	ReasonNoProblemFound = "NoProblemFound"
+
+	// ReasonMetricMissing means that a metric of the meter has had no series for 72 hours.
+	ReasonMetricMissing = "MetricMissing"
+
+	// ReasonExportedNamespace means that all series are in one namespace and have the label
+	// exported_namespace.
+	ReasonExportedNamespace = "ExportedNamespace"
+
+	// ReasonForeignSeries means that others than the meter's exporters have series of its metrics.
+	ReasonForeignSeries = "ForeignSeries"
+
+	// ReasonLongScrapeInterval means that pods end too soon for their usage to be scraped.
+	ReasonLongScrapeInterval = "LongScrapeInterval"
+
+	// ReasonInvalidSeries means that some series have a value or label that cannot be billed.
+	ReasonInvalidSeries = "InvalidSeries"
 )
 
 // Reasons for the conditions of an Offering with custom meters or monthly terms.

@@ -117,7 +117,8 @@ func (c *checker) readNeeds(ctx context.Context) (needs collectionNeeds) {
 	return needs
 }
 
-// customMeters finds meters that are not ready, or whose last trial got no answer.
+// customMeters finds meters that are not ready, whose last trial got no answer, or whose
+// monitoring lacks something.
 func (c *checker) customMeters(ctx context.Context) Check {
 	var list v1alpha1.CustomMeterList
 	if err := c.Cluster.List(ctx, &list); meta.IsNoMatchError(err) {
@@ -125,8 +126,11 @@ func (c *checker) customMeters(ctx context.Context) Check {
 	} else if err != nil {
 		return unreadable(err)
 	}
-	var faults []string
+	var faults, lacks []string
 	for _, m := range list.Items {
+		if monitored := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.TypeWellMonitored); monitored != nil && monitored.Status != "True" {
+			lacks = append(lacks, m.Name+" ("+monitored.Message+")")
+		}
 		switch ready := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.TypeReady); {
 		case ready == nil && c.Now.Sub(m.CreationTimestamp.Add(c.ClockOffset)) > reconcileDelay:
 			faults = append(faults, m.Name+" (not reconciled)")
@@ -138,6 +142,9 @@ func (c *checker) customMeters(ctx context.Context) Check {
 	}
 	if len(faults) > 0 {
 		return newCheck(Warn, "Run kubectl describe custommeter. Without conditions, check the controller's RBAC rules.", "cannot measure %s", abridge(faults))
+	}
+	if len(lacks) > 0 {
+		return newCheck(Warn, "Change the monitoring or the meter as described, and check it with kubectl finops meter try.", "amounts may be wrong for %s", abridge(lacks))
 	}
 	return newCheck(OK, "", "no CustomMeter has a fault")
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
@@ -28,25 +27,34 @@ type Trial struct {
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// Try measures the whole minutes from the full hour from until end. Unless namespaces is
-// empty, only those get lines. unit appears in the warnings.
-func (m *Meter) Try(ctx context.Context, from, end time.Time, unit string, namespaces []string) (Trial, error) {
+// Try measures the whole minutes from the full hour from until end, with the samples until now
+// as evidence. Unless namespaces is empty, only those get lines. unit appears in the warnings.
+func (m *Meter) Try(ctx context.Context, from, end, now time.Time, unit string, namespaces []string) (Trial, error) {
 	var (
-		sums      = map[Line]decimal.Decimal{}
-		all       series.Summary
-		unhealthy []time.Time
+		sums   = map[Line]decimal.Decimal{}
+		all    series.Summary
+		doubts = trialDoubts{only: namespaces, causes: map[series.Cause]*doubtSum{}}
 	)
 	for h := from; h.Before(end); h = h.Add(hour.Length) {
-		summary, healthy, err := m.tryHour(ctx, series.Elapsed(h, end), sums)
+		w := series.Elapsed(h, end)
+		w.Now = now
+		summary, err := m.tryHour(ctx, w, sums)
 		if err != nil {
 			return Trial{}, fmt.Errorf("cannot measure hour %s: %w", h.Format(time.RFC3339), err)
 		}
-		if !healthy {
-			unhealthy = append(unhealthy, h)
+		for _, d := range summary.Doubts {
+			doubts.add(h, d)
 		}
 		all.Series += summary.Series
 		all.Uncounted.Add(summary.Uncounted)
 		all.Copies.Add(summary.Copies)
+	}
+
+	classless := m.ClassLabel != "" && len(sums) > 0 &&
+		!slices.ContainsFunc(slices.Collect(maps.Keys(sums)), func(line Line) bool { return line.Class != "" })
+	problems, undiagnosed := m.Problems(ctx, end, all.Series > 0 && !classless)
+	if ctx.Err() != nil {
+		return Trial{}, context.Cause(ctx)
 	}
 
 	maps.DeleteFunc(sums, func(line Line, _ decimal.Decimal) bool {
@@ -68,26 +76,32 @@ func (m *Meter) Try(ctx context.Context, from, end time.Time, unit string, names
 	}
 	t.Total = m.Quantity(all.Total)
 	t.warnIf(all.Series == 0, "the query returns no series; unless nothing was in use, check its metric names and labels, and Prometheus's retention")
-	t.warnIf(noNamespace.Sign() > 0, "%s %s have no label namespace and cannot be billed; keep it, as in sum by (namespace) (...)", m.Quantity(noNamespace), unit)
+	t.warnIf(noNamespace.Sign() > 0, "%s %s have no label %s and cannot be billed; keep it, as in sum by (%[3]s) (...)", m.Quantity(noNamespace), unit, m.Owner())
 	t.warnIf(noClass.Sign() > 0, "%s %s have no label %s and need a rate without a class; keep it in the query, or correct classLabel", m.Quantity(noClass), unit, m.ClassLabel)
-	t.warnIf(len(unhealthy) > 0, "the health query is empty for part of %s, so usage may be missing", collection.DescribeHours(unhealthy))
+	for _, p := range problems {
+		t.Warnings = append(t.Warnings, p.Message)
+	}
+	t.warnIf(undiagnosed != nil, "cannot check the meter's metrics and exporters: %v", undiagnosed)
+	t.Warnings = append(t.Warnings, doubts.warnings(m.Definition, unit)...)
 	t.warnIf(all.Uncounted.Series > 0, "%s", m.DescribeUncounted(all.Uncounted, unit))
 	t.warnIf(all.Copies.Series > 0, "%s", m.DescribeCopies(all.Copies, unit))
 	return t, nil
 }
 
-// tryHour measures the usage first, so that a mistake in the query is the first error.
-func (m *Meter) tryHour(ctx context.Context, w series.Window, sums map[Line]decimal.Decimal) (series.Summary, bool, error) {
+// tryHour measures the usage first, so that a mistake in the query is the first error. The
+// summary also has the doubts about exporters.
+func (m *Meter) tryHour(ctx context.Context, w series.Window, sums map[Line]decimal.Decimal) (series.Summary, error) {
 	summary, err := m.Usage(ctx, w, nil, func(row *series.Row) error {
 		line := Line{Namespace: row.Namespace, Class: row.Class}
 		sums[line] = sums[line].Add(row.Total)
 		return nil
 	})
 	if err != nil {
-		return summary, false, err
+		return summary, err
 	}
 	outages, err := m.Outages(ctx, w)
-	return summary, len(outages) == 0, err
+	summary.Doubts = append(summary.Doubts, outages...)
+	return summary, err
 }
 
 func (t *Trial) warnIf(condition bool, format string, args ...any) {

@@ -125,7 +125,7 @@ func (o *options) tryMeters(ctx context.Context, f *meterTryFlags) error {
 	for _, m := range meters {
 		measured := measure.Meter{Definition: m.definition, Source: client, Timeout: f.timeout}
 		o.progress("Measuring " + string(m.Name))
-		trial, err := measured.Try(ctx, period.From, period.To, m.Unit, o.scope().Namespaces)
+		trial, err := measured.Try(ctx, period.From, period.To, o.now(), m.Unit, o.scope().Namespaces)
 		if err != nil {
 			return fmt.Errorf("meter %q: %w", m.Name, err)
 		}

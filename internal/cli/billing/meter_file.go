@@ -85,6 +85,8 @@ func parseMeter(document []byte) (m fileMeter, _ error) {
 		return m, errors.New("spec.prometheus.query is required")
 	case spec.Prometheus.Type == v1alpha1.MetricTypeGauge && (spec.Prometheus.StartTimeQuery != "" || len(spec.Prometheus.IgnoreLabels) > 0):
 		return m, errors.New("startTimeQuery and ignoreLabels apply only to type Counter; aggregate a Gauge in its query")
+	case spec.Prometheus.Type == v1alpha1.MetricTypeGauge && spec.Prometheus.SubtractQuery != "":
+		return m, errors.New("subtractQuery needs the type Counter; subtract in a Gauge's query instead")
 	}
 	m.Kind = meter.Kind(spec.Prometheus.Type)
 	m.definition, err = objects.MeterDefinition(spec.Prometheus)

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/measure"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -30,7 +31,7 @@ const (
 	messageReady = "Offerings can charge for the meter"
 )
 
-// check sets the Ready and Measuring conditions.
+// check sets the Ready, Measuring and WellMonitored conditions.
 func (e *external) check(ctx context.Context, m *v1alpha1.CustomMeter) error {
 	older, err := e.countOlder(ctx, m)
 	switch {
@@ -50,8 +51,9 @@ func (e *external) check(ctx context.Context, m *v1alpha1.CustomMeter) error {
 		return errors.Wrap(err, "cannot list CostJobs")
 	}
 	collected := slices.ContainsFunc(jobs.Items, func(j v1alpha1.CostJob) bool { return objects.CollectsMeters(&j) })
-	trial := e.try(ctx, m.Spec.Prometheus)
+	trial, monitoring := e.try(ctx, m.Spec.Prometheus)
 	m.Report(readiness(m, trial, collected), trial)
+	reportMonitoring(m, monitoring)
 	return nil
 }
 
@@ -78,27 +80,38 @@ func readiness(m *v1alpha1.CustomMeter, trial metav1.Condition, collected bool) 
 	return v1alpha1.Ready(v1alpha1.ReasonValidationSucceeded, messageReady)
 }
 
-// try evaluates the queries and returns the Measuring condition. Its message has no counts,
-// so that a resync writes nothing.
-func (e *external) try(ctx context.Context, source *v1alpha1.PrometheusSource) metav1.Condition {
-	failed := func(reason, message string) metav1.Condition {
-		if len(message) > maxMessage {
-			message = strings.ToValidUTF8(message[:maxMessage], "") + "…"
-		}
-		return metav1.Condition{Type: v1alpha1.TypeMeasuring, Status: metav1.ConditionFalse, Reason: reason, Message: message}
-	}
+// try evaluates the queries and returns the Measuring condition, and WellMonitored if it is
+// known. Their messages have no counts, so that a resync writes nothing.
+func (e *external) try(ctx context.Context, source *v1alpha1.PrometheusSource) (metav1.Condition, *metav1.Condition) {
 	definition, err := objects.MeterDefinition(source)
 	if err != nil {
-		return failed(v1alpha1.ReasonInvalidQuery, err.Error())
+		return failed(v1alpha1.ReasonInvalidQuery, err.Error()), nil
 	}
 	server, err := e.server()
 	if err != nil {
-		return failed(v1alpha1.ReasonPrometheusNotConfigured, err.Error())
+		return failed(v1alpha1.ReasonPrometheusNotConfigured, err.Error()), nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
 	defer cancel()
-	switch t := server.Try(ctx, definition, e.clock.Now()); t.Finding {
+	now := e.clock.Now()
+	t := server.Try(ctx, definition, now)
+	return measuring(t), diagnose(ctx, &measure.Meter{Definition: definition, Source: server, Timeout: trialTimeout}, t, now)
+}
+
+func failed(reason, message string) metav1.Condition {
+	return metav1.Condition{Type: v1alpha1.TypeMeasuring, Status: metav1.ConditionFalse, Reason: reason, Message: shorten(message)}
+}
+
+func shorten(message string) string {
+	if len(message) > maxMessage {
+		return strings.ToValidUTF8(message[:maxMessage], "") + "…"
+	}
+	return message
+}
+
+func measuring(t prometheus.Trial) metav1.Condition {
+	switch t.Finding {
 	case prometheus.Unreachable:
 		return failed(v1alpha1.ReasonPrometheusUnreachable, t.Message+"; check Prometheus, PROMETHEUS_URL and the credentials")
 	case prometheus.InvalidQuery, prometheus.NotSelector:

@@ -124,9 +124,10 @@ func TestLifecycle(t *testing.T) {
 		{`"query":"sum("`, "Ready=False/InvalidQuery (spec.prometheus.query"},
 		{`"query":"sum(volume_bytes)"`, "Ready=False/LabelMissing"},
 		{`"query":"-volume_bytes"`, "Ready=False/InvalidResult"},
-		{`"query":"absent_bytes"`, ready, "Measuring=False/EmptyResult"},
+		{`"query":"absent_bytes"`, ready, "Measuring=False/EmptyResult", "WellMonitored=False/MetricMissing (Prometheus has no metric absent_bytes"},
+		{`"query":"volume_bytes or label_replace(-volume_bytes, 'namespace', 'b', '', '')"`, ready, "Measuring=True", "WellMonitored=False/InvalidSeries"},
 		{`"query":"volume_bytes","healthQuery":"up == 0"`, ready, "Measuring=False/HealthQueryEmpty"},
-		{`"healthQuery":null`, ready, "Measuring=True"},
+		{`"healthQuery":null`, ready, "Measuring=True", "WellMonitored=True"},
 	}
 	for _, step := range steps {
 		edit(step[0])
