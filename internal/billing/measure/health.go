@@ -79,7 +79,7 @@ func (m *Meter) readHealth(ctx context.Context, e *series.Exporters, only []seri
 	return m.eachOf(ctx, healthField, queries, from, to, e.Add)
 }
 
-// eachOf evaluates queries at each minute from from to to.
+// eachOf evaluates queries at each minute of a period, including both ends.
 func (m *Meter) eachOf(ctx context.Context, field string, queries []string, from, to time.Time, visit func(*series.Series)) error {
 	for _, expr := range queries {
 		err := m.each(ctx, field, prometheus.Query{Expr: expr, Start: from, End: to, Step: time.Minute}, func(s *series.Series) error {

@@ -3,6 +3,7 @@ package custommeter
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,8 +25,7 @@ var defectReasons = map[series.Defect]string{
 
 // diagnose returns the WellMonitored condition, or nil if the trial failed.
 func diagnose(ctx context.Context, m *measure.Meter, t prometheus.Trial, now time.Time) *metav1.Condition {
-	switch t.Finding {
-	case prometheus.Unreachable, prometheus.InvalidQuery, prometheus.NotSelector, prometheus.InvalidResult:
+	if slices.Contains([]prometheus.Finding{prometheus.Unreachable, prometheus.InvalidQuery, prometheus.NotSelector, prometheus.InvalidResult}, t.Finding) {
 		return nil
 	}
 	problems, err := m.Problems(ctx, now, t.Series > t.WithoutClass)

@@ -116,7 +116,7 @@ func (o *Outages) concerns(out outage) bool {
 func (o *Outages) affected(i int) []string {
 	out := o.outages[i]
 	d := o.exporters.def
-	namespaces := slices.DeleteFunc(slices.Sorted(maps.Keys(o.owners[i])), func(name string) bool { return name == "" || !isStorable(name) })
+	namespaces := slices.DeleteFunc(slices.Sorted(maps.Keys(o.owners[i])), func(name string) bool { return name == "" || !isName(name) })
 	switch {
 	case len(o.owners[i]) == 0 && o.concerns(out) && (!o.named || !out.observed):
 		return []string{""}
@@ -124,11 +124,6 @@ func (o *Outages) affected(i int) []string {
 		return []string{""} // The query can join the series to any namespace.
 	}
 	return namespaces
-}
-
-func isStorable(namespace string) bool {
-	_, err := NewChecker(&Definition{}).Admit(&Series{Labels: Labels{{NamespaceLabel, namespace}}}, 0)
-	return err == nil
 }
 
 // Doubts returns at most one doubt for all namespaces, and then one for each that is affected.

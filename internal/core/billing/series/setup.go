@@ -77,7 +77,7 @@ func (g *diagnosis) ask(expr string) []Count {
 	return counts
 }
 
-func (g *diagnosis) report(defect Defect, format string, args ...any) {
+func (g *diagnosis) reportf(defect Defect, format string, args ...any) {
 	if p := (Problem{defect, fmt.Sprintf(format, args...)}); !slices.Contains(g.problems, p) {
 		g.problems = append(g.problems, p)
 	}
@@ -99,9 +99,9 @@ func (g *diagnosis) missingMetrics(field string, selectors []Selector) {
 		switch {
 		case s.Metric() == "":
 		case !g.exists(s.wholeMetric()):
-			g.report(MetricMissing, "Prometheus has no metric %s, which %s needs; %s", printable(s.Metric()), field, keepMetric(s.Metric()))
+			g.reportf(MetricMissing, "Prometheus has no metric %s, which %s needs; %s", printable(s.Metric()), field, keepMetric(s.Metric()))
 		case s.cAdvisor() && s.requires("container", "") && !g.exists(Selector{matchers: append(s.wholeMetric().matchers, podCgroups...)}):
-			g.report(MetricMissing, "Prometheus has no series of %s for whole pods, which %s needs; %s", printable(s.Metric()), field, keepPodCgroups)
+			g.reportf(MetricMissing, "Prometheus has no series of %s for whole pods, which %s needs; %s", printable(s.Metric()), field, keepPodCgroups)
 		}
 	}
 }
@@ -130,7 +130,7 @@ func (g *diagnosis) exportedNamespaces(selectors []Selector) {
 		}
 	}
 	if exported && len(namespaces) == 1 {
-		g.report(ExportedNamespace, "all series are in the namespace %s and have the label %s, so their exporter's namespace is billed; set namespaceLabel: %[2]s",
+		g.reportf(ExportedNamespace, "all series are in the namespace %s and have the label %s, so their exporter's namespace is billed; set namespaceLabel: %[2]s",
 			someOf(namespaces), exportedNamespace)
 	}
 }
@@ -164,9 +164,9 @@ func (g *diagnosis) foreignSeries(selectors []Selector) {
 		const risk = "which may be copies, or a tenant's; select the exporter's job in the query, and scrape tenants without honor_labels"
 		switch {
 		case len(foreign) > 0 && len(foreign) < len(sources):
-			g.report(ForeignSeries, "%s also has series from %s, besides the meter's exporters, %s", s.title(), someOf(foreign), risk)
+			g.reportf(ForeignSeries, "%s also has series from %s, besides the meter's exporters, %s", s.title(), someOf(foreign), risk)
 		case len(jobs) > 1 && !s.restricts(jobLabel) && !up.restricts(jobLabel):
-			g.report(ForeignSeries, "%s has series from the jobs %s, %s", s.title(), someOf(jobs), risk)
+			g.reportf(ForeignSeries, "%s has series from the jobs %s, %s", s.title(), someOf(jobs), risk)
 		}
 	}
 }
@@ -206,7 +206,7 @@ func (g *diagnosis) shortLives(counter Selector) {
 		}
 	}
 	if worst > 0 {
-		g.report(LongScrapeInterval, "the scrape interval is long for the lifetimes of the pods in %s: up to about %d%% of a namespace's usage follows "+
+		g.reportf(LongScrapeInterval, "the scrape interval is long for the lifetimes of the pods in %s: up to about %d%% of a namespace's usage follows "+
 			"the last sample of a pod and is not billed; scrape %s more often, or bill requests", someOf(affected), worst, counter.title())
 	}
 }
