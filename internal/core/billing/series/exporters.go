@@ -150,6 +150,15 @@ func (e *Exporters) key(ls Labels) exporterKey {
 
 // Add adds a series of the health query, or of [Definition.Targets], with a step of a minute.
 func (e *Exporters) Add(s *Series) {
+	if len(s.Labels) == 0 { // An aggregate, or a fallback such as vector(1), is no exporter.
+		for _, sample := range s.Samples {
+			e.listed.raise(e.minute(sample.At), stateHealthy)
+		}
+		for _, sample := range s.Invalid {
+			e.listed.raise(e.minute(sample.At), stateHealthy)
+		}
+		return
+	}
 	key := e.key(s.Labels)
 	target := exporterIn(e.targets, key)
 	if instance := s.Labels.Get(instanceLabel); instance != "" && !slices.Contains(target.instances, instance) {
