@@ -93,5 +93,5 @@ func TestDoctor(t *testing.T) {
 	// Version 17 is older than the schema that the plugin needs.
 	db.Exec("UPDATE finops_schema_migrations SET version = 17")
 	expect("parked=ok cannot-bill=ok webhooks=fail api=fail schema=fail missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped " +
-		"shared-contracts=skipped")
+		"shared-contracts=skipped false-resets=skipped")
 }
