@@ -115,7 +115,7 @@ func raw(s series.Selector, start, end time.Time) prometheus.Query {
 // hourly returns the query for the last value of each series in the hours before the window.
 func (r *counterReader) hourly(s series.Selector) prometheus.Query {
 	start := r.window.Start
-	return prometheus.Query{Expr: "last_over_time(" + s.String() + "[1h])", Start: start.Add(hour.Length - series.Lookback), End: start, Step: hour.Length}
+	return prometheus.Query{Expr: "last_over_time(" + s.String() + "[1h])", Start: start.Add(hour.Length - series.Lookback), End: start, Step: hour.Length, Unmerged: true}
 }
 
 // searchEarlier finds the hours in which counters were last seen, and reads only those.
@@ -155,7 +155,7 @@ func (m *Meter) SampleCounts(ctx context.Context, first, last time.Time) (map[in
 		return nil, nil //nolint:nilnil // Nil means that the counts are unknown.
 	}
 	counts := map[int64]int64{}
-	q := prometheus.Query{Expr: "sum(count_over_time(" + selector.String() + "[1h]))", Start: first.Add(hour.Length), End: last.Add(hour.Length), Step: hour.Length}
+	q := prometheus.Query{Expr: "sum(count_over_time(" + selector.String() + "[1h]))", Start: first.Add(hour.Length), End: last.Add(hour.Length), Step: hour.Length, Unmerged: true}
 	return counts, m.each(ctx, "query", q, func(s *series.Series) error {
 		for _, sample := range s.Samples {
 			counts[time.UnixMilli(sample.At).Add(-hour.Length).Unix()] = sample.Value.Rat().Num().Int64()

@@ -13,10 +13,12 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/api"
 
+	"github.com/provider-finops/provider-finops/internal/clients/awsauth"
 	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
@@ -44,6 +46,9 @@ type Client struct {
 	headers http.Header
 	api     api.Client
 	http    *http.Client
+	aws     *awsauth.Chain // Nil unless requests are signed.
+
+	replicas atomic.Pointer[[]string] // See replicaLabels.
 }
 
 // New validates c and reads its CA file. Requests are limited only by their contexts.
@@ -53,6 +58,9 @@ func New(c Config) (*Client, error) {
 		return nil, err
 	}
 	client := &Client{config: c, base: base, headers: headers, http: &http.Client{Transport: api.DefaultRoundTripper, CheckRedirect: endpoint.NoRedirect}}
+	if c.SigV4Region != "" {
+		client.aws = awsauth.New(c.SigV4Region)
+	}
 	if c.CAFile != "" {
 		if client.http.Transport, err = c.names().Transport(c.Auth); err != nil {
 			return nil, err
@@ -70,8 +78,13 @@ type Query struct {
 	Start, End time.Time
 	Step       time.Duration
 
-	// Raw allows a range vector as the result of a query without Step.
+	// Raw allows a range vector as the result of a query without Step. It implies Unmerged.
 	Raw bool
+
+	// Unmerged asks Thanos for the series of each replica, because a merged counter can fall where
+	// Thanos changes from one to another. They differ in the label __replica__ if the server
+	// reveals which labels it merges by.
+	Unmerged bool
 
 	// Limit, if set, lets the server stop after Limit+1 series. The caller must count them to
 	// detect an excess.
@@ -102,89 +115,32 @@ func (c *Client) Each(ctx context.Context, q Query, visit func(*series.Series) e
 	if err != nil {
 		return c.unavailable(err)
 	}
-	response, err := c.send(ctx, q, token, http.MethodPost)
+	path, form := q.form()
+	var replicas []string
+	if q.Raw || q.Unmerged {
+		// Replicas stay merged while their labels are unknown, or they could be billed twice.
+		var known bool
+		if replicas, known = c.replicaLabels(ctx, token); known {
+			form.Set("dedup", "false")
+		}
+	}
+	response, err := c.post(ctx, path, form, token)
 	if err != nil {
 		return c.unavailable(err)
-	}
-	if refusesPost(response.StatusCode) {
-		_ = response.Body.Close()
-		response, err = c.send(ctx, q, token, http.MethodGet)
-		if err != nil {
-			return c.unavailable(err)
-		}
 	}
 	defer response.Body.Close() //nolint:errcheck // A close error does not affect the data read.
 
 	d := newDecoder(response.Body, q, visit)
+	d.replicas = replicas
 	err = d.envelope()
-	quote := func(text string) string { return fmt.Sprintf("%.400q", c.redact(text, token)) }
 	switch {
 	case d.visitErr != nil:
 		return d.visitErr
 	case ctx.Err() != nil && err != nil:
 		return c.unavailable(context.Cause(ctx))
-	case strings.Contains(d.errorText, "too many samples"):
-		return fmt.Errorf("%w: %s; narrow it, or raise Prometheus's --query.max-samples", ErrQuery, quote(d.errorText))
-	case d.errorType == "bad_data" || d.errorType == "execution":
-		return fmt.Errorf("%w: %s; correct it", ErrQuery, quote(d.errorText))
-	case d.errorText != "":
-		return c.unavailable(fmt.Errorf("status %d: %s", response.StatusCode, quote(d.errorText)))
-	case response.StatusCode != http.StatusOK:
-		return c.unavailable(fmt.Errorf("status %d: %s%s", response.StatusCode, quote(d.body.snippet()), statusHint(response.StatusCode)))
-	case errors.Is(err, ErrQuery):
-		return err
-	case err != nil:
-		return c.unavailable(fmt.Errorf("the response is no query result: %s; it begins %.100q", quote(err.Error()), c.redact(d.body.snippet(), token)))
-	case d.warning != "":
-		return fmt.Errorf("%w: Prometheus warns %s; check its stores and the query", ErrPartial, quote(d.warning))
-	}
-	return nil
-}
-
-// refusesPost lists the statuses after which Prometheus's client also falls back to GET.
-func refusesPost(status int) bool {
-	return status == http.StatusForbidden || status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented
-}
-
-func statusHint(status int) string {
-	switch {
-	case status == http.StatusUnauthorized || status == http.StatusForbidden:
-		return "; check the credentials and " + HeadersVariable
-	case status < http.StatusInternalServerError && status != http.StatusTooManyRequests:
-		return "; check that " + URLVariable + " is the part before /api/v1"
 	default:
-		return ""
+		return c.failure(response.StatusCode, d, err, token)
 	}
-}
-
-func (c *Client) send(ctx context.Context, q Query, token, method string) (*http.Response, error) {
-	path, form := q.form()
-	u := c.api.URL(path, nil)
-	body := form.Encode()
-	if method == http.MethodGet {
-		u.RawQuery = body
-		body = ""
-	}
-	request, err := http.NewRequestWithContext(ctx, method, u.String(), strings.NewReader(body))
-	if err != nil {
-		return nil, errors.New("cannot build the request")
-	}
-	request.Header = c.headers.Clone()
-	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	request.Header.Set("Cache-Control", "no-store") // A query frontend's cache would hide late samples.
-	request.Header["Idempotency-Key"] = nil         // Lets net/http retry on a connection that the server has closed.
-	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
-	}
-	response, err := c.http.Do(request)
-	if err != nil {
-		if ctx.Err() != nil {
-			return nil, context.Cause(ctx)
-		}
-		// The error for a malformed response quotes it.
-		return nil, errors.New("no response: " + c.redact(endpoint.WithoutURL(err).Error(), token))
-	}
-	return response, nil
 }
 
 func (c *Client) unavailable(err error) error {
@@ -193,7 +149,7 @@ func (c *Client) unavailable(err error) error {
 
 func (c *Client) redact(text, token string) string {
 	const shortestSecret = 4 // A tenant such as "1" would match most messages.
-	secrets := []string{token}
+	secrets := append(c.aws.Secrets(), token)
 	for _, values := range c.headers {
 		for _, value := range values {
 			for word := range strings.FieldsSeq(value) {

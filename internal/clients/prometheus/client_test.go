@@ -41,6 +41,9 @@ func TestResponses(t *testing.T) {
 	const one = `{"metric":{"b":"2","a":"1","c":""},"values":[[1,"0.1"],[2.05,"1e+21"]]}`
 	const oneText = `{a="1", b="2"} [{1000 0.1} {2050 1000000000000000000000}] []`
 	values := func(list string) string { return matrix(`{"metric":{},"values":[`+list+`]}`, "") }
+	failed := func(kind, text string) string {
+		return fmt.Sprintf(`{"status":"error","errorType":%q,"error":%q}`, kind, text)
+	}
 	cases := map[string]struct {
 		status  int
 		body    string
@@ -58,6 +61,13 @@ func TestResponses(t *testing.T) {
 		"Syntax":     {400, `{"status":"error","errorType":"bad_data","error":"1:3: parse error"}`, "1:3: parse error", prometheus.ErrQuery},
 		"Samples":    {422, `{"status":"error","errorType":"execution","error":"would load too many samples"}`, "--query.max-samples", prometheus.ErrQuery},
 		"Histogram":  {200, matrix(`{"metric":{},"histograms":[]}`, ""), "histogram_sum", prometheus.ErrQuery},
+		"ClassicSum": {200, matrix(`{"metric":{},"histogram":[]}`, ""), "for a Counter, select the series that ends in _sum", prometheus.ErrQuery},
+		"Sorted":     {200, matrix(one, `,"warnings":["PromQL warning: sort is ineffective for range queries since results are always ordered by labels (1:1)"]`), oneText, nil},
+		"Twice":      {200, values(`[1,"5"],[1,"5"],[2,"7"],[2,"6"],[2,"8"]`), "{} [{1000 5} {2000 6}] []", nil},
+		"ReasonLast": {422, failed("422", strings.Repeat("pod|", 5000)+": cannot open a part"), "cannot open a part", prometheus.ErrUnavailable},
+		"LongQuery":  {422, failed("422", "too long query; mustn't exceed -search.maxQueryLen=16384 bytes"), "raise that limit", prometheus.ErrQuery},
+		"MimirLimit": {422, failed("execution", "the query exceeded the maximum number of series (err-mimir-max-series-per-query)"), "raise that limit", prometheus.ErrQuery},
+		"StoreDown":  {422, failed("execution", "proxy Series(): rpc error: code = Aborted desc = connection refused"), "connection refused", prometheus.ErrUnavailable},
 		"Timeout":    {503, `{"status":"error","errorType":"timeout","error":"timed out"}`, "timed out", prometheus.ErrUnavailable},
 		"Truncated":  {200, matrix(one, "")[:90], "no query result", prometheus.ErrUnavailable},
 		"Trailing":   {200, matrix("", "") + "{}", "data follows", prometheus.ErrUnavailable},

@@ -18,6 +18,8 @@ const (
 	TokenFileVariable = "PROMETHEUS_BEARER_TOKEN_FILE"
 	CAFileVariable    = "PROMETHEUS_CA_FILE"
 	HeadersVariable   = "PROMETHEUS_HEADERS"
+
+	SigV4RegionVariable = "PROMETHEUS_SIGV4_REGION"
 )
 
 // A Config says how to reach a server with Prometheus's query API.
@@ -30,6 +32,10 @@ type Config struct {
 	// a single line, separated by commas.
 	Headers string
 
+	// SigV4Region, if set, is the AWS region for which requests are signed, with credentials from
+	// AWS's default chain.
+	SigV4Region string
+
 	// Local means that the files are not mounted into a pod, so errors do not suggest that.
 	Local bool
 }
@@ -39,7 +45,7 @@ type Config struct {
 func FromEnvironment(getenv func(string) string) Config {
 	get := func(name string) string { return strings.TrimSpace(strings.TrimPrefix(getenv(name), "\uFEFF")) }
 	return Config{
-		URL: get(URLVariable), Headers: get(HeadersVariable),
+		URL: get(URLVariable), Headers: get(HeadersVariable), SigV4Region: get(SigV4RegionVariable),
 		Auth: endpoint.Auth{Token: get(TokenVariable), TokenFile: get(TokenFileVariable), CAFile: get(CAFileVariable)},
 	}
 }
@@ -71,11 +77,20 @@ func (c Config) parse() (*url.URL, http.Header, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if headers.Get("Authorization") != "" && (base.User != nil || c.Token != "" || c.TokenFile != "") {
+	hasHeader := headers.Get("Authorization") != ""
+	hasLogin := base.User != nil || c.Token != "" || c.TokenFile != ""
+	switch {
+	case c.SigV4Region != "" && !awsRegion.MatchString(c.SigV4Region):
+		return nil, nil, fmt.Errorf("%s must be an AWS region such as eu-central-1", SigV4RegionVariable)
+	case c.SigV4Region != "" && (hasHeader || hasLogin):
+		return nil, nil, fmt.Errorf("%s is set; remove the bearer token, the user and password, or the header Authorization", SigV4RegionVariable)
+	case hasHeader && hasLogin:
 		return nil, nil, fmt.Errorf("%s sets Authorization; remove it, or the bearer token or the user and password", HeadersVariable)
 	}
 	return base, headers, c.names().Validate(c.Auth, base)
 }
+
+var awsRegion = regexp.MustCompile(`^[a-z]+(-[a-z]+)+-[0-9]+$`)
 
 var headerLine = regexp.MustCompile(`^([A-Za-z0-9_-]+) *[:=] *([!-~][ -~]*)$`)
 

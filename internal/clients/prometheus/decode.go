@@ -54,6 +54,8 @@ type decoder struct {
 	query Query
 	visit func(*series.Series) error
 
+	replicas []string // The labels that name a replica.
+
 	current                     series.Series
 	status, resultType, warning string
 	errorType, errorText        string
@@ -105,8 +107,9 @@ func (d *decoder) envelope() error {
 
 func (d *decoder) readWarning() error {
 	text, err := d.text()
-	// Some releases list advice on style among the warnings.
-	if d.warning == "" && !strings.HasPrefix(text, "PromQL info:") {
+	// Some releases list advice on style among the warnings, and the order of series is irrelevant.
+	harmless := strings.HasPrefix(text, "PromQL info:") || strings.HasPrefix(text, "PromQL warning: sort is ineffective")
+	if d.warning == "" && !harmless {
 		d.warning = text
 	}
 	return err
@@ -144,6 +147,9 @@ func (d *decoder) checkType() error {
 	}
 }
 
+const histogramAdvice = "in a Gauge, use histogram_sum or histogram_count; for a Counter, select the series that ends in _sum or _count, " +
+	"which Prometheus keeps with always_scrape_classic_histograms"
+
 func (d *decoder) series() error {
 	s := &d.current
 	s.Labels = s.Labels[:0]
@@ -162,7 +168,7 @@ func (d *decoder) series() error {
 			}
 			return readSamples(s, value, name == "values")
 		case "histogram", "histograms":
-			return fmt.Errorf("%w: it returns native histograms; use histogram_sum or histogram_count", ErrQuery)
+			return fmt.Errorf("%w: it returns native histograms; %s", ErrQuery, histogramAdvice)
 		default:
 			return d.SkipValue()
 		}
@@ -173,6 +179,7 @@ func (d *decoder) series() error {
 	if !hasSamples {
 		return errors.New("a series has no values")
 	}
+	s.Labels = foldReplica(s.Labels, d.replicas)
 	slices.SortFunc(s.Labels, func(a, b series.Label) int { return strings.Compare(a.Name, b.Name) })
 	d.visitErr = d.visit(s)
 	return d.visitErr
@@ -248,7 +255,7 @@ func readSamples(s *series.Series, value []byte, list bool) error {
 	}
 	for last := int64(-1); rest != ""; {
 		at, text, after, ok := cutSample(rest)
-		if !ok || at <= last {
+		if !ok || at < last {
 			return errSample
 		}
 		if err := addSample(s, at, text); err != nil {

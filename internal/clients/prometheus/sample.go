@@ -39,7 +39,8 @@ func cutSample(text string) (at int64, value, rest string, ok bool) {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
-// addSample appends a value to the samples, or to the invalid ones.
+// addSample appends a value to the samples, or to the invalid ones. VictoriaMetrics can store
+// several values for one time, of which the lowest is kept.
 func addSample(s *series.Series, at int64, text string) error {
 	value, err := decimal.Parse(text)
 	if err != nil {
@@ -53,10 +54,14 @@ func addSample(s *series.Series, at int64, text string) error {
 			value, err = decimal.Parse(digits[:min(len(digits), len("0.")+decimal.MaxDigits)])
 		}
 	}
-	if err != nil || value.Sign() < 0 {
+	last := len(s.Samples) - 1
+	switch {
+	case err != nil || value.Sign() < 0:
 		s.Invalid = append(s.Invalid, series.InvalidSample{At: at, Text: text[:min(len(text), 40)]})
-	} else {
+	case last < 0 || s.Samples[last].At != at:
 		s.Samples = append(s.Samples, series.Sample{At: at, Value: value})
+	case value.Cmp(s.Samples[last].Value) < 0:
+		s.Samples[last].Value = value
 	}
 	return nil
 }

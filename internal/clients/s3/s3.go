@@ -1,5 +1,5 @@
-// Package s3 stores objects in a bucket of an S3-compatible service. It uses only the
-// credentials that it is given, and its errors do not contain them.
+// Package s3 stores objects in a bucket of an S3-compatible service. Its errors contain no
+// credentials.
 package s3
 
 import (
@@ -11,6 +11,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
+	"github.com/provider-finops/provider-finops/internal/clients/awsauth"
 	"github.com/provider-finops/provider-finops/internal/clients/endpoint"
 )
 
@@ -31,17 +32,28 @@ type Config struct {
 	Endpoint string // An http or https URL without a path.
 	Region   string // Looked up if empty.
 	Bucket   string
+
+	// UseDefaultCredentials replaces the access key with AWS's default chain. Otherwise, no
+	// credentials of the environment are used.
+	UseDefaultCredentials bool
 }
 
 // A Bucket is safe for concurrent use.
 type Bucket struct {
 	config Config
 	client *minio.Client
+	chain  *awsauth.Chain // Nil with an access key.
 }
 
 // New returns a Bucket without connecting.
 func New(c Config) (*Bucket, error) {
-	if c.AccessKeyID == "" || c.SecretAccessKey == "" {
+	b := &Bucket{config: c}
+	keys := credentials.NewStaticV4(c.AccessKeyID, c.SecretAccessKey, c.SessionToken)
+	switch {
+	case c.UseDefaultCredentials:
+		b.chain = awsauth.New(c.Region)
+		keys = credentials.New(chainProvider{chain: b.chain})
+	case c.AccessKeyID == "" || c.SecretAccessKey == "":
 		return nil, errors.New("the access key is missing") // The library would send anonymous requests.
 	}
 	u, err := endpoint.Names{Server: "S3"}.Parse(c.Endpoint)
@@ -56,14 +68,13 @@ func New(c Config) (*Bucket, error) {
 	if transport.TLSClientConfig, err = endpoint.TLSConfig(c.CA); err != nil {
 		return nil, err
 	}
-	client, err := minio.New(u.Host, &minio.Options{
-		Creds:  credentials.NewStaticV4(c.AccessKeyID, c.SecretAccessKey, c.SessionToken),
-		Secure: secure, Transport: transport, Region: c.Region, MaxRetries: attempts,
+	b.client, err = minio.New(u.Host, &minio.Options{
+		Creds: keys, Secure: secure, Transport: transport, Region: c.Region, MaxRetries: attempts,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot use the S3 URL: %w", err)
 	}
-	return &Bucket{config: c, client: client}, nil
+	return b, nil
 }
 
 // ErrOccupied means that a key holds an object of another origin.
@@ -78,6 +89,11 @@ const (
 // for any other. It buffers at most one part of 16 MiB. Without a response from the service, the
 // error is an *endpoint.UnreachableError.
 func (b *Bucket) Put(ctx context.Context, key, origin, contentType string, content *io.SectionReader) error {
+	if b.chain != nil {
+		if _, err := b.chain.Credentials(ctx); err != nil {
+			return &endpoint.UnreachableError{Message: err.Error()}
+		}
+	}
 	exists, err := b.check(ctx, key, origin)
 	if err != nil {
 		return err
@@ -139,5 +155,5 @@ func (b *Bucket) describe(err error) error {
 }
 
 func (b *Bucket) redact(text string) string {
-	return endpoint.Redact(text, nil, b.config.SecretAccessKey, b.config.SessionToken, b.config.AccessKeyID)
+	return endpoint.Redact(text, nil, append(b.chain.Secrets(), b.config.SecretAccessKey, b.config.SessionToken, b.config.AccessKeyID)...)
 }
