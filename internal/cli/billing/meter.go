@@ -41,10 +41,10 @@ func newMeterTryCommand(o *options) *cobra.Command {
 		Use:   "try -f FILE --period PERIOD",
 		Short: "Show what a CustomMeter would measure",
 		Long: `Measure the CustomMeters in FILE as the collector would, per namespace and class.
-Nothing is stored, and only Prometheus is contacted.
+Nothing is stored, and only Prometheus is contacted, or also AWS for credentials to sign with.
 
-The flags default to PROMETHEUS_URL, PROMETHEUS_BEARER_TOKEN_FILE, PROMETHEUS_CA_FILE
-and PROMETHEUS_HEADERS. PROMETHEUS_BEARER_TOKEN holds a token itself.`,
+The flags default to PROMETHEUS_URL, PROMETHEUS_BEARER_TOKEN_FILE, PROMETHEUS_CA_FILE,
+PROMETHEUS_HEADERS and PROMETHEUS_SIGV4_REGION. PROMETHEUS_BEARER_TOKEN holds a token itself.`,
 		Example: `  kubectl finops meter try -f storage.yaml --period 2027-01-15T09 --prometheus-url http://localhost:9090
   kubectl finops meter try -f storage.yaml --period 2027-01-15 --prometheus-header 'X-Scope-OrgID: prod' -o json`,
 		Args: cobra.NoArgs,
@@ -56,6 +56,7 @@ and PROMETHEUS_HEADERS. PROMETHEUS_BEARER_TOKEN holds a token itself.`,
 	flags.StringVar(&f.prometheus.URL, "prometheus-url", "", "The `URL` of Prometheus")
 	flags.StringVar(&f.prometheus.TokenFile, "prometheus-token-file", "", "A `FILE` with a bearer token")
 	flags.StringVar(&f.prometheus.CAFile, "prometheus-ca-file", "", "A `FILE` with the PEM certificates to trust")
+	flags.StringVar(&f.prometheus.SigV4Region, "prometheus-sigv4-region", "", "The AWS `REGION` for which to sign requests, with AWS's default credentials")
 	flags.StringArrayVar(&f.headers, "prometheus-header", nil, "A `HEADER` to send, as 'Name: value'; can be repeated")
 	flags.DurationVar(&f.timeout, "prometheus-timeout", prometheus.DefaultTimeout, "The time limit for one query")
 	// Both exist.
@@ -69,6 +70,7 @@ func (f *meterTryFlags) client(getenv func(string) string) (*prometheus.Client, 
 	c := prometheus.FromEnvironment(getenv)
 	c.URL = cmp.Or(f.prometheus.URL, c.URL)
 	c.CAFile = cmp.Or(f.prometheus.CAFile, c.CAFile)
+	c.SigV4Region = cmp.Or(f.prometheus.SigV4Region, c.SigV4Region)
 	c.Local = true
 	if f.prometheus.TokenFile != "" {
 		c.Token = ""
