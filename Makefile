@@ -186,7 +186,7 @@ conformance: setup ## Run the slow tests that make test skips (CORPUS=dir with t
 
 .PHONY: conformance-go
 conformance-go: harness
-	@$(HARNESS) tool flux >/dev/null # Building it during the tests would slow them all.
+	@$(call each,flux prometheus-3 thanos,$(HARNESS) tool $$each >/dev/null) # Building them during the tests would slow them all.
 	@CORPUS=$${CORPUS:+$$(realpath -- "$$CORPUS")} $(HARNESS) with --assets --postgres -- \
 		go test $(SLOW_FLAGS) $$($(call slow_packages,--exclude-dir=cluster --exclude-dir=$(OUTPUT) --exclude-dir='.?*' .))
 

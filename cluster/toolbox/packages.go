@@ -41,6 +41,8 @@ var prebuilts = map[string]prebuilt{
 	"promtool":        {programs: []string{"promtool"}, debian: []string{"prometheus"}},
 	"seaweedfs":       {programs: []string{"weed"}, conda: []string{"seaweedfs==4.18"}},
 	"testsolv":        {programs: []string{"testsolv"}, debian: []string{"libsolv-tools"}},
+
+	"victoria-metrics": {programs: []string{"victoria-metrics"}, debian: []string{"victoria-metrics"}},
 }
 
 // Installable returns the names that Install accepts, sorted.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
@@ -21,7 +22,8 @@ ${XDG_CACHE_HOME:-~/.cache}/provider-finops. No service is started. NAME is one 
 
   ` + strings.Join(toolbox.Installable(), "\n  ") + `
 
-In a checkout, the NAME flux builds Flux's source and kustomize controllers.`,
+In a checkout, the NAME flux builds Flux's source and kustomize controllers, and
+prometheus-3 and thanos build those programs.`,
 	portable: true,
 	define: func(*flag.FlagSet) func(context.Context, []string) error {
 		return func(ctx context.Context, args []string) error {
@@ -40,13 +42,21 @@ In a checkout, the NAME flux builds Flux's source and kustomize controllers.`,
 	},
 }
 
+// builtTools are compiled from modules of a checkout.
+var builtTools = map[string]func(context.Context, string, io.Writer) (toolbox.Toolbox, error){
+	"flux":         toolbox.Flux,
+	"prometheus-3": toolbox.Prometheus3,
+	"thanos":       toolbox.Thanos,
+}
+
 func installTool(ctx context.Context, name string) (toolbox.Toolbox, error) {
-	if name != "flux" {
+	build, found := builtTools[name]
+	if !found {
 		return toolbox.Install(ctx, name, os.Stderr)
 	}
 	root, err := toolbox.ProjectRoot(".")
 	if err != nil {
 		return toolbox.Toolbox{}, err
 	}
-	return toolbox.Flux(ctx, root, os.Stderr)
+	return build(ctx, root, os.Stderr)
 }

@@ -1,4 +1,5 @@
-// Package promtest runs a real Prometheus, Debian's, on loopback and loads synthetic series into it.
+// Package promtest runs a real Prometheus, or another server with its query API, on loopback and
+// loads synthetic series into it.
 package promtest
 
 import (
@@ -33,6 +34,7 @@ type Server struct {
 	// URL is the base URL, http://127.0.0.1:PORT. It survives Stop and Restart.
 	URL string
 
+	tool    string
 	dir     string
 	flags   []string
 	process *exec.Cmd
@@ -46,19 +48,31 @@ const (
 	blockDuration = "--storage.tsdb.min-block-duration=200y"
 )
 
-// Start runs an empty Prometheus until the test ends. flags are added to its
+// Start runs Debian's Prometheus, empty, until the test ends. flags are added to its
 // command line, for example "--query.max-samples=1000".
 func Start(t T, flags ...string) *Server {
 	t.Helper()
+	return start(t, "prometheus", "", flags)
+}
+
+// Start3 is like [Start] for Prometheus 3, which is compiled on first use. It refuses samples
+// from the future.
+func Start3(t T, flags ...string) *Server {
+	t.Helper()
+	return start(t, "prometheus-3", "", flags)
+}
+
+func start(t T, tool, moreConfig string, flags []string) *Server {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	s := &Server{URL: "http://" + listener.Addr().String(), dir: t.TempDir(), flags: flags}
+	s := &Server{URL: "http://" + listener.Addr().String(), tool: tool, dir: t.TempDir(), flags: flags}
 	t.Cleanup(func() {
 		_ = listener.Close()
 		s.Stop()
 	})
 	go s.relay(listener)
-	must(t, os.WriteFile(filepath.Join(s.dir, "prometheus.yml"), []byte(config), 0o600))
+	must(t, os.WriteFile(filepath.Join(s.dir, "prometheus.yml"), []byte(config+moreConfig), 0o600))
 	s.Restart(t)
 	return s
 }
@@ -80,7 +94,7 @@ var listeningPattern = regexp.MustCompile(`msg="Listening on" .*address=(127\.0\
 func (s *Server) Restart(t T) {
 	t.Helper()
 	s.Stop()
-	cmd := exec.Command(program(t), append([]string{
+	cmd := exec.Command(program(t, s.tool, "prometheus"), append([]string{
 		"--config.file=prometheus.yml", "--storage.tsdb.path=data", "--web.listen-address=127.0.0.1:0",
 		"--web.enable-remote-write-receiver", blockDuration,
 	}, s.flags...)...)
@@ -140,20 +154,20 @@ func (s *Server) forward(client net.Conn) {
 
 var (
 	programMutex sync.Mutex
-	programPath  string
+	toolDirs     = map[string]string{}
 )
 
 // program caches the path, because each lookup runs the go command.
-func program(t T) string {
+func program(t T, tool, name string) string {
 	t.Helper()
 	programMutex.Lock()
 	defer programMutex.Unlock()
-	if programPath == "" {
-		dir, err := tooltest.Install(t.Context(), "prometheus")
+	if toolDirs[tool] == "" {
+		dir, err := tooltest.Install(t.Context(), tool)
 		must(t, err)
-		programPath = filepath.Join(dir, "prometheus")
+		toolDirs[tool] = dir
 	}
-	return programPath
+	return filepath.Join(toolDirs[tool], name)
 }
 
 func must(t T, err error) {
