@@ -261,7 +261,7 @@ spec:
                           credentialsSecret:
                             description: |-
                               CredentialsSecret has the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally,
-                              AWS_SESSION_TOKEN.
+                              AWS_SESSION_TOKEN. Set either it or useDefaultCredentials.
                             maxLength: 253
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                             type: string
@@ -315,9 +315,13 @@ spec:
                             maxLength: 63
                             pattern: ^[-A-Za-z0-9_]+$
                             type: string
+                          useDefaultCredentials:
+                            description: |-
+                              UseDefaultCredentials takes the credentials from AWS's default chain in the CostJob's pod,
+                              such as the role of its ServiceAccount.
+                            type: boolean
                         required:
                         - bucket
-                        - credentialsSecret
                         - endpoint
                         type: object
                         x-kubernetes-validations:

@@ -147,6 +147,21 @@ func TestChartWithPrometheusOnly(t *testing.T) {
 	}
 }
 
+func TestChartWithAWSRoles(t *testing.T) {
+	o := render(t, "--set=networkPolicy.enabled=true,prometheus.url=https://aps.example.org/workspaces/ws-1,prometheus.sigv4Region=eu-west-1",
+		"--set=serviceAccountAnnotations.controller.role=a,serviceAccountAnnotations.meters.role=b,serviceAccountAnnotations.monthClose.role=c")
+	for _, tc := range []struct{ object, path, want string }{
+		{deployment, `{..env[?(@.name=="PROMETHEUS_SIGV4_REGION")].value}`, "eu-west-1"},
+		{"ServiceAccount/finops-operator-controller-manager", "{..role}", "a"},
+		{"ServiceAccount/finops-operator-meter-runner", "{..role}", "b"},
+		{"ServiceAccount/finops-operator-close-runner", "{..role}", "c"},
+		{"ServiceAccount/finops-operator-charge-runner", "{..role}", ""},
+		{"NetworkPolicy/finops-operator-collectors", "{.spec.egress[-1].to[0].ipBlock.cidr} {.spec.egress[-1].ports[0].port}", "169.254.170.23/32 80"},
+	} {
+		equal(t, tc.object+" "+tc.path, tc.want, o.get(t, tc.object, tc.path))
+	}
+}
+
 func TestChartWithMonthClose(t *testing.T) {
 	const spec = "--set=costJobs.monthClose.spec.monthClose."
 	o := render(t, "--set=costJobs.monthClose.enabled=true,networkPolicy.enabled=true", spec+"issuer.name=Platform",

@@ -227,8 +227,14 @@ type S3Delivery struct {
 	Prefix string `json:"prefix,omitempty"`
 
 	// CredentialsSecret has the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally,
-	// AWS_SESSION_TOKEN.
-	CredentialsSecret SecretName `json:"credentialsSecret"`
+	// AWS_SESSION_TOKEN. Set either it or useDefaultCredentials.
+	// +optional
+	CredentialsSecret SecretName `json:"credentialsSecret,omitempty"`
+
+	// UseDefaultCredentials takes the credentials from AWS's default chain in the CostJob's pod,
+	// such as the role of its ServiceAccount.
+	// +optional
+	UseDefaultCredentials bool `json:"useDefaultCredentials,omitempty"`
 
 	// CASecret has the key ca.crt, whose certificates replace the system's.
 	// +optional

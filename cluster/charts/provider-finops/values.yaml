@@ -62,6 +62,17 @@ prometheus:
   headers: {}
   # Secret with one header per line under the key "headers", which replaces headers.
   headersSecret: ""
+  # Region of Amazon Managed Service for Prometheus, to sign requests. The ServiceAccounts of
+  # the controller and the meter collector need an AWS role.
+  sigv4Region: ""
+
+serviceAccountAnnotations:
+  # For the controller, for example {eks.amazonaws.com/role-arn: "arn:aws:iam::111122223333:role/finops"}.
+  controller: {}
+  # For the meter collector.
+  meters: {}
+  # For the month close, which uploads to S3.
+  monthClose: {}
 
 costJobs:
   allocations:

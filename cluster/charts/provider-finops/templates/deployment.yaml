@@ -14,6 +14,9 @@
 {{- if and $prometheus.tokenSecret $prometheus.useServiceAccountToken }}
   {{- fail "set only one of prometheus.tokenSecret and prometheus.useServiceAccountToken" }}
 {{- end }}
+{{- if and $prometheus.sigv4Region (or $prometheus.tokenSecret $prometheus.useServiceAccountToken) }}
+  {{- fail "prometheus.sigv4Region replaces a token: unset prometheus.tokenSecret and prometheus.useServiceAccountToken" }}
+{{- end }}
 {{- $webhookPort := include "finops.webhookPorts" . | fromJsonArray | first | int }}
 {{- if has $webhookPort (list 8081 8443) }}
   {{- fail (printf "webhookPort %d is taken: the probes use 8081 and the metrics 8443" $webhookPort) }}
@@ -47,6 +50,9 @@ spec:
       labels: {{- include "finops.selectorLabels" . | nindent 8 }}
       annotations:
         checksum/opencost-url: {{ $opencost.url | default "" | sha256sum | quote }}
+        {{- with (.Values.serviceAccountAnnotations).controller }}{{/* A pod gets its AWS role when it is created. */}}
+        checksum/service-account: {{ toJson . | sha256sum | quote }}
+        {{- end }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: finops-operator-controller-manager
@@ -122,6 +128,10 @@ spec:
             {{- if $prometheus.caSecret }}
             - name: PROMETHEUS_CA_FILE
               value: /etc/finops/prometheus/ca.crt
+            {{- end }}
+            {{- with $prometheus.sigv4Region }}
+            - name: PROMETHEUS_SIGV4_REGION
+              value: {{ quote . }}
             {{- end }}
             {{- if $prometheus.headersSecret }}
             - name: PROMETHEUS_HEADERS

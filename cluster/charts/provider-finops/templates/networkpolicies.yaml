@@ -5,6 +5,11 @@
   {{- $port := regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (ternary "443" "80" (eq $url.scheme "https")) }}
   {{- $extra = append $extra (dict "ports" (list (dict "port" (atoi $port) "protocol" "TCP"))) }}
 {{- end }}
+{{- if or (.Values.prometheus).sigv4Region (dig "monthClose" "spec" "monthClose" "delivery" "s3" "useDefaultCredentials" false .Values.costJobs) }}
+  {{- /* The EKS Pod Identity agent. IRSA needs only port 443. */}}
+  {{- $agent := list (dict "ipBlock" (dict "cidr" "169.254.170.23/32")) (dict "ipBlock" (dict "cidr" "fd00:ec2::23/128")) }}
+  {{- $extra = append $extra (dict "to" $agent "ports" (list (dict "port" 80 "protocol" "TCP"))) }}
+{{- end }}
 {{- $delivery := list }}
 {{- with dig "monthClose" "spec" "monthClose" "delivery" dict .Values.costJobs }}
   {{- with (.mail).port }}{{ $delivery = append $delivery (dict "port" (int .) "protocol" "TCP") }}{{ end }}

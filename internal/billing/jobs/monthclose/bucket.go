@@ -91,7 +91,7 @@ func (r *run) bucket() (*s3.Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s3.New(s3.Config{Endpoint: spec.Endpoint, Region: spec.Region, Bucket: spec.Bucket, Credentials: s3.Credentials{
+	return s3.New(s3.Config{Endpoint: spec.Endpoint, Region: spec.Region, Bucket: spec.Bucket, UseDefaultCredentials: spec.UseDefaultCredentials, Credentials: s3.Credentials{
 		AccessKeyID: secrets[s3AccessKeyID], SecretAccessKey: secrets[s3SecretAccessKey], SessionToken: secrets[s3SessionToken], CA: secrets[s3CA],
 	}})
 }

@@ -173,6 +173,10 @@ func TestValidate(t *testing.T) {
 		"U+682A":                         func(s *v1alpha1.MonthClose) { s.Issuer.TaxID = "\u682a" },
 		"spec.monthClose.numberPrefix":   func(s *v1alpha1.MonthClose) { s.NumberPrefix = "../x" },
 		"delivery.s3.endpoint":           func(s *v1alpha1.MonthClose) { s.Delivery.S3 = &v1alpha1.S3Delivery{Endpoint: "https://s3.example:x"} },
+		"one of credentialsSecret":       func(s *v1alpha1.MonthClose) { s.Delivery.S3 = &v1alpha1.S3Delivery{Endpoint: "https://s3.example"} },
+		"and useDefaultCredentials": func(s *v1alpha1.MonthClose) {
+			s.Delivery.S3 = &v1alpha1.S3Delivery{Endpoint: "https://s3.example", CredentialsSecret: "s3", UseDefaultCredentials: true}
+		},
 		"mail.namespaces[0].to[1]": func(s *v1alpha1.MonthClose) {
 			s.Delivery.Mail = &v1alpha1.MailDelivery{From: "a@a.example", Namespaces: []v1alpha1.NamespaceRecipients{{To: []string{"a@a.example", "a@a.example\nBcc: b@b.example"}}}}
 		},

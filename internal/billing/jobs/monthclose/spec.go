@@ -49,6 +49,9 @@ func Validate(spec *v1alpha1.MonthClose) error {
 	if s := spec.Delivery.S3; s != nil {
 		_, err := endpoint.Names{Server: "S3"}.Parse(s.Endpoint)
 		check("delivery.s3.endpoint", err)
+		if s.UseDefaultCredentials == (s.CredentialsSecret != "") {
+			check("delivery.s3", errors.New("set exactly one of credentialsSecret and useDefaultCredentials"))
+		}
 	}
 	if m := spec.Delivery.Mail; m != nil {
 		check("delivery.mail.from", smtp.CheckAddress(string(m.From)))

@@ -59,8 +59,8 @@ type Settings struct {
 	// CostJobs that query OpenCost.
 	OpenCostToken string
 
-	// Prometheus is passed to CustomMeterCollection CostJobs: its files by name, and the
-	// rest in a Secret.
+	// Prometheus is passed to CustomMeterCollection CostJobs: its files and its region
+	// as values, and the rest in a Secret.
 	Prometheus prometheus.Config
 
 	// OpenCost is the Deployment from which the data source is derived. The zero
@@ -185,11 +185,12 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 	}
 	env = append(env, corev1.EnvVar{Name: "OPERATOR_IMAGE", Value: s.Image}, corev1.EnvVar{Name: "CLUSTER_ID", Value: s.ClusterID})
 	env = append(env, optional...)
-	for _, file := range []corev1.EnvVar{
+	for _, v := range []corev1.EnvVar{
 		{Name: prometheus.TokenFileVariable, Value: s.Prometheus.TokenFile}, {Name: prometheus.CAFileVariable, Value: s.Prometheus.CAFile},
+		{Name: prometheus.SigV4RegionVariable, Value: s.Prometheus.SigV4Region},
 	} {
-		if file.Value != "" && j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection {
-			env = append(env, file)
+		if v.Value != "" && j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection {
+			env = append(env, v)
 		}
 	}
 	timeouts := []struct {

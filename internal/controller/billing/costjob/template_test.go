@@ -58,6 +58,7 @@ func TestMeterJob(t *testing.T) {
 	s := settings()
 	s.OpenCostToken = "hunter2"
 	s.Prometheus.URL, s.Prometheus.Token, s.Prometheus.Headers, s.Prometheus.CAFile = "https://prometheus", "hunter2", "X-Key: hunter2", "/ca.crt"
+	s.Prometheus.SigV4Region = "eu-west-1"
 	j := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: "meters"}, Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeCustomMeterCollection}}
 	c, err := s.cronJob(j)
 	if err != nil {
@@ -70,14 +71,14 @@ func TestMeterJob(t *testing.T) {
 		}
 	}
 	loader := c.Spec.JobTemplate.Spec.Template.Spec.Containers[0]
-	got := map[string]string{"args": strings.Join(loader.Args, " "), "ca": variable(c, "PROMETHEUS_CA_FILE")}
+	got := map[string]string{"args": strings.Join(loader.Args, " "), "ca": variable(c, "PROMETHEUS_CA_FILE"), "region": variable(c, "PROMETHEUS_SIGV4_REGION")}
 	for _, v := range loader.Env {
 		if v.ValueFrom != nil && v.ValueFrom.SecretKeyRef != nil {
 			got[v.Name] = data[v.ValueFrom.SecretKeyRef.Name+"/"+v.ValueFrom.SecretKeyRef.Key]
 		}
 	}
 	want := map[string]string{
-		"args": "--mode=meterjob", "ca": "/ca.crt", "POSTGRES_CONNECTION_STRING": s.PostgresDSN,
+		"args": "--mode=meterjob", "ca": "/ca.crt", "region": "eu-west-1", "POSTGRES_CONNECTION_STRING": s.PostgresDSN,
 		"PROMETHEUS_URL": "https://prometheus", "PROMETHEUS_BEARER_TOKEN": "hunter2", "PROMETHEUS_HEADERS": "X-Key: hunter2",
 	}
 	if diff := cmp.Diff(want, got); diff != "" || strings.Contains(c.String(), "hunter2") || c.Spec.JobTemplate.Spec.ActiveDeadlineSeconds == nil {
