@@ -1,5 +1,6 @@
 # A counter of your own application. This gateway puts the caller's namespace in the
-# label namespace; scrape it with honor_labels, or Prometheus renames that label.
+# label namespace. Unless it is scraped with honor_labels, Prometheus renames that
+# label; then add namespaceLabel: exported_namespace.
 # Export each series at zero first, because a series' first sample is not billed.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CustomMeter

@@ -9,5 +9,5 @@ spec:
   prometheus:
     type: Gauge
     # The largest quota counts, so adding a narrow one cannot lower the bill.
-    query: max by (namespace) (kube_resourcequota{type="hard", resource=~"cpu|requests\\.cpu"})
-    healthQuery: up{job="kube-state-metrics"} == 1
+    query: max by (namespace) (kube_resourcequota{type="hard", resource=~"cpu|requests\\.cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1

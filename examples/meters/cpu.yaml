@@ -11,7 +11,7 @@ spec:
     type: Counter
     # The pod's own cgroup, which has neither container nor image. It includes
     # all containers and survives their restarts.
-    query: container_cpu_usage_seconds_total{namespace!="", pod!="", container="", image=""}
+    query: container_cpu_usage_seconds_total{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
     ignoreLabels: [replica] # Marks a Prometheus replica; prometheus_replica is always ignored.
     divisor: "3600"
-    healthQuery: up{job="kubelet", metrics_path="/metrics/cadvisor"} == 1
+    healthQuery: up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1

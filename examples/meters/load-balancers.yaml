@@ -10,7 +10,7 @@ spec:
     type: Gauge
     query: |
       count by (namespace) (
-        group by (namespace, uid) (kube_service_spec_type{type="LoadBalancer"})
-        and on (namespace, uid) kube_service_status_load_balancer_ingress
+        group by (namespace, uid) (kube_service_spec_type{type="LoadBalancer", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+        and on (namespace, uid) kube_service_status_load_balancer_ingress{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
       )
-    healthQuery: up{job="kube-state-metrics"} == 1
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1

@@ -8,16 +8,18 @@ spec:
   unit: GiB-Hours
   prometheus:
     type: Gauge
-    # topk keeps one series per claim, however many replicas report it.
+    # topk keeps one series per claim, however many replicas report it, and group sets its value to 1.
     query: |
       sum by (namespace, storageclass) (
         (
-          max by (namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_resource_requests_storage_bytes)
-          and on (namespace, persistentvolumeclaim) kube_persistentvolumeclaim_status_phase{phase="Bound"} == 1
+          max by (namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_resource_requests_storage_bytes{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+          and on (namespace, persistentvolumeclaim) kube_persistentvolumeclaim_status_phase{phase="Bound", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
         )
         * on (namespace, persistentvolumeclaim) group_left (storageclass)
-          topk by (namespace, persistentvolumeclaim) (1, kube_persistentvolumeclaim_info)
+          topk by (namespace, persistentvolumeclaim) (1, group by (namespace, persistentvolumeclaim, storageclass) (
+            kube_persistentvolumeclaim_info{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+          ))
       )
     classLabel: storageclass
     divisor: "1073741824"
-    healthQuery: up{job="kube-state-metrics"} == 1
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1

@@ -1,9 +1,9 @@
 package meters
 
 import (
+	"io/fs"
 	"math/big"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -24,13 +24,20 @@ type quantities map[string]*big.Rat
 
 var r = big.NewRat
 
-// TestExamples measures one hour of exampleSeries, in which two Prometheus servers
-// and two replicas of kube-state-metrics report everything.
-func TestExamples(t *testing.T) {
-	cases := map[string]struct {
-		reason string
-		want   quantities
-	}{
+// An expectation is what a meter measures, and why.
+type expectation struct {
+	reason string
+	want   quantities
+
+	uncounted int // Series whose first sample is left out.
+}
+
+// expectations are by the meter's file in examples/meters, without the extension.
+type expectations map[string]expectation
+
+// cleanHour is what the meters measure in exampleSeries.
+func cleanHour() expectations {
+	return expectations{
 		"cpu": {
 			reason: "Only pod cgroups count. A new pod counts from its start until its last scrape, 20 seconds before it ends or the hour does.",
 			want:   quantities{"acme/web": r(1, 2), "batch/job": r(580*45, 10*3600), "data/db-0": r(1800*1+1780*2, 3600)},
@@ -63,30 +70,38 @@ func TestExamples(t *testing.T) {
 			reason: "Both instances count, one across a restart. Server errors and other jobs do not.",
 			want:   quantities{"acme": r(2*3600+1800+1780, 1)},
 		},
+		"containers/cpu": {
+			reason: "Neither the pod's cgroup nor its sandbox counts. A new container counts from its start.",
+			want:   quantities{"acme/web": r(1800+1780, 4*3600), "batch/job": r(580*4, 3600)},
+		},
+		"containers/memory": {
+			reason: "The last sample of a container that has ended or restarted does not linger.",
+			want:   quantities{"acme/web": r(1, 1), "batch/job": r(5*10, 60)},
+		},
 	}
+}
 
+// TestExamples measures one hour of exampleSeries, in which two Prometheus servers
+// and two replicas of kube-state-metrics report everything.
+func TestExamples(t *testing.T) {
+	checkExamples(t, exampleSeries(), cleanHour())
+}
+
+func checkExamples(t *testing.T, stored []promtest.Series, cases expectations) {
 	server := promtest.Start(t)
-	server.Load(t, exampleSeries()...)
+	server.Load(t, stored...)
 	client, err := prometheus.New(prometheus.Config{URL: server.URL})
 	must(t, err)
-	files, err := filepath.Glob("../../examples/meters/*.yaml")
-	must(t, err)
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		must(t, err)
-		var example v1alpha1.CustomMeter
-		must(t, yaml.UnmarshalStrict(text, &example))
-		if example.Spec.Declared != nil {
-			continue
-		}
-		tc := cases[example.Name]
-		delete(cases, example.Name)
-		t.Run(example.Name, func(t *testing.T) {
-			definition, err := objects.MeterDefinition(example.Spec.Prometheus)
-			must(t, err)
-			got := measureHour(t, &measure.Meter{Definition: definition, Source: client, Timeout: time.Minute})
+	for name, definition := range readExamples(t) {
+		tc := cases[name]
+		delete(cases, name)
+		t.Run(name, func(t *testing.T) {
+			got, summary := measureHour(t, &measure.Meter{Definition: definition, Source: client, Timeout: time.Minute})
 			if diff := cmp.Diff(tc.want, got, cmp.Transformer("", (*big.Rat).RatString)); diff != "" || tc.want == nil {
 				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+			if summary.Uncounted.Series != tc.uncounted || summary.Copies.Series > 0 || len(summary.Doubts) > 0 {
+				t.Errorf("want %d uncounted series and no other findings, got %+v", tc.uncounted, summary)
 			}
 		})
 	}
@@ -95,7 +110,30 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-func measureHour(t *testing.T, m *measure.Meter) quantities {
+// readExamples returns the meters that query Prometheus, by the keys of expectations.
+func readExamples(t *testing.T) map[string]*series.Definition {
+	t.Helper()
+	dir := os.DirFS("../../examples/meters")
+	definitions := map[string]*series.Definition{}
+	for _, pattern := range []string{"*.yaml", "containers/*.yaml"} {
+		files, err := fs.Glob(dir, pattern)
+		must(t, err)
+		for _, file := range files {
+			text, err := fs.ReadFile(dir, file)
+			must(t, err)
+			var example v1alpha1.CustomMeter
+			must(t, yaml.UnmarshalStrict(text, &example))
+			if example.Spec.Declared != nil {
+				continue
+			}
+			definitions[strings.TrimSuffix(file, ".yaml")], err = objects.MeterDefinition(example.Spec.Prometheus)
+			must(t, err)
+		}
+	}
+	return definitions
+}
+
+func measureHour(t *testing.T, m *measure.Meter) (quantities, series.Summary) {
 	t.Helper()
 	window := series.Window{Start: hour, Minutes: 60}
 	if outages, err := m.Outages(t.Context(), window); err != nil || len(outages) > 0 {
@@ -111,10 +149,7 @@ func measureHour(t *testing.T, m *measure.Meter) quantities {
 		return nil
 	})
 	must(t, err)
-	if summary.Uncounted.Series+summary.Copies.Series > 0 {
-		t.Errorf("unexpected findings: %+v", summary)
-	}
-	return got
+	return got, summary
 }
 
 func must(t *testing.T, err error) {

@@ -71,6 +71,9 @@ func (s *scraped) phase(name, labels string, active span) {
 
 const kubelet = " job=kubelet metrics_path=/metrics/cadvisor instance=10.0.1.1:10250"
 
+// podCgroup is the label id of a pod's cgroup, without the last digit of its uid.
+const podCgroup = "id=/kubepods/pod3f2a9c1e-7b44-4d0a-9e55-0c6d1b8a47f"
+
 // cgroup adds cAdvisor's series of a cgroup that was created at the minute start.
 func (s *scraped) cgroup(labels string, start int, in span, cores, bytes float64) {
 	s.add("container_cpu_usage_seconds_total", labels+kubelet+" cpu=total", in, true, counting(start, cores))
@@ -82,14 +85,15 @@ func (s *scraped) cAdvisor() {
 	const yesterday = -24 * 60
 	s.add("up", kubelet, always, false, constant(1))
 	s.cgroup("id=/kubepods", yesterday, always, 8, 64*gib)
-	s.cgroup("id=/kubepods/pod1 namespace=acme pod=web", yesterday, always, 0.5, 2*gib)
-	s.cgroup("id=/kubepods/pod1/a namespace=acme pod=web image=pause name=a", yesterday, always, 0.125, gib)
-	s.cgroup("id=/kubepods/pod1/b namespace=acme pod=web container=web image=web name=b", yesterday, span{-10, 30}, 0.25, gib)
-	s.cgroup("id=/kubepods/pod1/c namespace=acme pod=web container=web image=web name=c", 30, span{30, 70}, 0.25, gib)
-	s.cgroup("id=/kubepods/pod2 namespace=batch pod=job", 10, span{10, 20}, 4.5, 6*gib)
+	s.cgroup(podCgroup+"1 namespace=acme pod=web", yesterday, always, 0.5, 2*gib)
+	s.cgroup(podCgroup+"1/a namespace=acme pod=web image=pause name=a", yesterday, always, 0.125, gib)
+	s.cgroup(podCgroup+"1/b namespace=acme pod=web container=web image=web name=b", yesterday, span{-10, 30}, 0.25, gib)
+	s.cgroup(podCgroup+"1/c namespace=acme pod=web container=web image=web name=c", 30, span{30, 70}, 0.25, gib)
+	s.cgroup(podCgroup+"2 namespace=batch pod=job", 10, span{10, 20}, 4.5, 6*gib)
+	s.cgroup(podCgroup+"2/d namespace=batch pod=job container=job image=job name=d", 10, span{10, 20}, 4, 5*gib)
 	// A StatefulSet's pod is replaced by one of the same name.
-	s.cgroup("id=/kubepods/pod3 namespace=data pod=db-0", yesterday, span{-10, 30}, 1, 4*gib)
-	s.cgroup("id=/kubepods/pod4 namespace=data pod=db-0", 30, span{30, 70}, 2, 8*gib)
+	s.cgroup(podCgroup+"3 namespace=data pod=db-0", yesterday, span{-10, 30}, 1, 4*gib)
+	s.cgroup(podCgroup+"4 namespace=data pod=db-0", 30, span{30, 70}, 2, 8*gib)
 }
 
 // pod adds a pod with two containers, each of which requests the amount.

@@ -13,14 +13,14 @@ spec:
       max by (namespace, pod) (
         sum by (namespace, pod, uid, resource) (
           max by (namespace, pod, uid, container, resource) (
-            kube_pod_container_resource_requests{resource="cpu"}
-            or kube_pod_container_resource_requests{resource="memory"} / (4 * 2^30)
+            kube_pod_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+            or kube_pod_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} / (4 * 2^30)
           )
         )
-        and on (namespace, pod, uid) kube_pod_status_phase{phase="Running"} == 1
-        unless on (namespace, pod, uid) kube_pod_container_resource_requests{resource="nvidia_com_gpu"} > 0
+        and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+        unless on (namespace, pod, uid) kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} > 0
       )
-    healthQuery: up{job="kube-state-metrics"} == 1
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
 ---
 # A unit is 1 GPU with 24 cores and 74 GiB (A100), or 124 cores and 360 GiB (H100). A
 # running pod with GPUs counts as its largest ratio, rounded up; 1e-9 absorbs
@@ -42,28 +42,28 @@ spec:
           max by (namespace, pod, uid, container, resource, model) (
             label_replace(
               (
-                kube_pod_container_resource_requests{resource="nvidia_com_gpu"}
-                or kube_pod_container_resource_requests{resource="cpu"} / 24
-                or kube_pod_container_resource_requests{resource="memory"} / (74 * 2^30)
-              ) and on (node) kube_node_labels{label_nvidia_com_gpu_product=~"NVIDIA-A100-.*"},
+                kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+                or kube_pod_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} / 24
+                or kube_pod_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} / (74 * 2^30)
+              ) and on (node) kube_node_labels{label_nvidia_com_gpu_product=~"NVIDIA-A100-.*", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"},
               "model", "A100", "", ""
             )
             or on (namespace, pod, uid) label_replace(
               (
-                kube_pod_container_resource_requests{resource="nvidia_com_gpu"}
-                or kube_pod_container_resource_requests{resource="cpu"} / 124
-                or kube_pod_container_resource_requests{resource="memory"} / (360 * 2^30)
-              ) and on (node) kube_node_labels{label_nvidia_com_gpu_product=~"NVIDIA-H100-.*"},
+                kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+                or kube_pod_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} / 124
+                or kube_pod_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} / (360 * 2^30)
+              ) and on (node) kube_node_labels{label_nvidia_com_gpu_product=~"NVIDIA-H100-.*", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"},
               "model", "H100", "", ""
             )
-            or on (namespace, pod, uid) kube_pod_container_resource_requests{resource="nvidia_com_gpu"}
+            or on (namespace, pod, uid) kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
           )
         )
-        and on (namespace, pod, uid) kube_pod_status_phase{phase="Running"} == 1
-        and on (namespace, pod, uid) kube_pod_container_resource_requests{resource="nvidia_com_gpu"} > 0
+        and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+        and on (namespace, pod, uid) kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} > 0
       ) - 1e-9)
     classLabel: model
-    healthQuery: up{job="kube-state-metrics"} == 1
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
 ---
 # The storage that a namespace may claim, whether it does or not.
 apiVersion: finops.stakater.com/v1alpha1
@@ -75,6 +75,6 @@ spec:
   unit: TiB-Hours
   prometheus:
     type: Gauge
-    query: max by (namespace) (kube_resourcequota{type="hard", resource="requests.storage"})
+    query: max by (namespace) (kube_resourcequota{type="hard", resource="requests.storage", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
     divisor: "1099511627776"
-    healthQuery: up{job="kube-state-metrics"} == 1
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
