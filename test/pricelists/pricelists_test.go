@@ -42,7 +42,7 @@ var month = billingtest.Period("2026-04")
 func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
 
 func TestListsAreAccepted(t *testing.T) {
-	for _, list := range []string{"research-cloud", "shared-platform", "serverless"} {
+	for _, list := range []string{"research-cloud", "shared-platform", "serverless", "tokens"} {
 		t.Run(list, func(t *testing.T) { cluster{T: t, kube: apitest.Client(t)}.apply(list) })
 	}
 }
@@ -54,6 +54,19 @@ func TestServerlessInNineHours(t *testing.T) {
 		s.pod("postcards-api", "api", "cpu", during(start+7*time.Minute, 30_000*time.Second), requests{"cpu": 55, "memory": 110e9})
 		s.pod("postcards-jobs", "print", "cpu", during(start+25*time.Minute, 30_000*time.Second), requests{"cpu": 15, "memory": 15e9})
 	}, "postcards 22.35 EUR")
+}
+
+// The search team pays 60 × 2.50 + 40 × 1.25 + 10 × 10.00. The support team pays
+// 2 × 2.50 + 1 × 10.00 for one model, and 120 × 0.15 + 80 × 0.075 + 20 × 0.60 for the other.
+func TestTokens(t *testing.T) {
+	const start = 716 * time.Hour
+	bill(t, "tokens", month.From.Add(start), func(s *scraped) {
+		busy := during(start+30*time.Minute, 125*time.Minute)
+		s.add("up", gateway, span{start - time.Hour, always.to}, 1)
+		s.tokens("search", "large", busy, millions{"input": 100, "cached": 40, "output": 10})
+		s.tokens("support", "large", busy, millions{"input": 2, "output": 1})
+		s.tokens("support", "small", busy, millions{"input": 200, "cached": 80, "output": 20})
+	}, "search 300.00 USD", "support 51.00 USD")
 }
 
 func TestConformanceServerless(t *testing.T) {

@@ -135,3 +135,23 @@ func serverless(s *scraped) {
 	s.pod("postcards-api", "api", "cpu", during(3*time.Hour, 1_650_000*time.Second), requests{"cpu": 1, "memory": 2e9})
 	s.pod("postcards-jobs", "print", "cpu", during(500*time.Hour+7*time.Minute, 450_000*time.Second), requests{"cpu": 1, "memory": 1e9})
 }
+
+const gateway = "job=gateway instance=10.0.2.1:9090 namespace=gateway"
+
+// millions are numbers of tokens, by kind.
+type millions map[string]float64
+
+// tokens adds the gateway's counters of a team and model, which rise evenly from zero while it is busy.
+func (s *scraped) tokens(team, model string, busy span, used millions) {
+	steps := float64((busy.to - busy.from) / step)
+	for kind, amount := range used {
+		first := len(*s)
+		s.add("gateway_"+kind+"_tokens_total", gateway+" team="+team+" model="+model, span{busy.from - time.Hour, always.to}, 0)
+		for _, series := range (*s)[first:] {
+			for i, sample := range series.Samples[:len(series.Samples)-1] { // The last is the stale marker.
+				done := float64((sample.Time.Sub(month.From) - busy.from) / step)
+				series.Samples[i].Value = amount * 1e6 * min(max(done, 0), steps) / steps
+			}
+		}
+	}
+}
