@@ -34,6 +34,9 @@ const recordedBefore = 24 * time.Hour
 type Options struct {
 	Root string // Repository root.
 	Out  io.Writer
+
+	// Prometheus adds an empty Prometheus, which the controller and the collectors use.
+	Prometheus bool
 }
 
 // A loop holds the state of one Run.
@@ -82,7 +85,8 @@ func (l *loop) run(ctx context.Context) (err error) {
 	}
 	now := time.Now()
 	l.Installation, err = installation.Start(ctx, installation.Options{
-		Root: l.options.Root, Dir: l.dir, Anchor: now.Truncate(time.Hour).Add(-recordedBefore), Progress: l.options.Out,
+		Root: l.options.Root, Dir: l.dir, Anchor: now.Truncate(time.Hour).Add(-recordedBefore),
+		Prometheus: l.options.Prometheus, Progress: l.options.Out,
 	})
 	if err != nil {
 		return err
@@ -119,6 +123,9 @@ The cluster is running, and the controller is rebuilt on every change. In anothe
   kubectl get finops -A
   harness next-hour     # advance to the next full hour and run every CostJob
   harness time +30m     # only advance the simulated time
+{{- if .Prometheus}}
+  harness prometheus load FILE   # store series for custom meters; see --help
+{{- end}}
   psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'
   tail -f {{.Logs}}/controller.log
 
@@ -132,7 +139,8 @@ func (l *loop) publish(controlURL string) error {
 	if err := l.Publish(controlURL); err != nil {
 		return err
 	}
-	if err := usageTemplate.Execute(l.options.Out, map[string]any{"Root": l.options.Root, "Logs": l.dir, "PID": os.Getpid()}); err != nil {
+	values := map[string]any{"Root": l.options.Root, "Logs": l.dir, "PID": os.Getpid(), "Prometheus": l.options.Prometheus}
+	if err := usageTemplate.Execute(l.options.Out, values); err != nil {
 		return fmt.Errorf("cannot print usage instructions: %w", err)
 	}
 	return nil

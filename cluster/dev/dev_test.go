@@ -24,11 +24,13 @@ func TestConformanceRebuildOnChange(t *testing.T) {
 	defer stop()
 	var output transcript
 	ended := make(chan error, 1)
-	go func() { ended <- Run(ctx, Options{Root: root, Out: &output}) }()
+	go func() { ended <- Run(ctx, Options{Root: root, Out: &output, Prometheus: true}) }()
 
 	output.wait(t, "To stop and remove everything", ended)
 	attached := attach(t, root)
 	attached("kubectl get crd costjobs.finops.stakater.com")
+	attached(`test -n "$FINOPS_TEST_PROMETHEUS" && test "$FINOPS_TEST_PROMETHEUS" = "$PROMETHEUS_URL"`)
+	attached("kubectl apply -f examples/meters/storage.yaml && kubectl wait custommeter storage --for=condition=Ready --timeout=240s")
 
 	// Add a log line that identifies the new binary.
 	write(t, root, "cmd/provider-finops/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"new build marker\\n\") }\n")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/cluster/control"
 	"github.com/provider-finops/provider-finops/cluster/internal/plugin"
+	"github.com/provider-finops/provider-finops/cluster/internal/prometheus"
 	"github.com/provider-finops/provider-finops/cluster/internal/statedir"
 	"github.com/provider-finops/provider-finops/cluster/testbed"
 )
@@ -17,7 +18,11 @@ import (
 // HTTP API (see package control). Options.Dir must come from statedir.CreateDir and
 // contain the kubectl plugin.
 func (i *Installation) Publish(controlURL string) error {
-	return i.PublishAt(i.dir, i.Testbed.Kubeconfig, i.Psql.DSN, controlURL, "OPENCOST="+i.Testbed.OpenCost)
+	variables := []string{"OPENCOST=" + i.Testbed.OpenCost}
+	if url := i.Testbed.Prometheus; url != "" {
+		variables = append(variables, prometheus.Variable+"="+url, prometheus.ProviderVariable+"="+url)
+	}
+	return i.PublishAt(i.dir, i.Testbed.Kubeconfig, i.Psql.DSN, controlURL, variables...)
 }
 
 // PublishAt is like Publish for a cluster that the host reaches through forwarded

@@ -20,7 +20,8 @@ var devCommand = command{
 Changes to Go files, SQL or embedded manifests rebuild and restart the controller.
 Changes to CRDs, RBAC or the webhook configuration are applied. If a build fails,
 the previous controller keeps running. Objects and data persist until Ctrl-C.`,
-	define: func(*flag.FlagSet) func(context.Context, []string) error {
+	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
+		prometheus := definePrometheus(flags)
 		return func(ctx context.Context, _ []string) error {
 			ctx, cancel := process.Lifetime(ctx, nil)
 			defer cancel()
@@ -28,7 +29,7 @@ the previous controller keeps running. Objects and data persist until Ctrl-C.`,
 			if err != nil {
 				return err
 			}
-			return dev.Run(ctx, dev.Options{Root: root, Out: os.Stdout})
+			return dev.Run(ctx, dev.Options{Root: root, Out: os.Stdout, Prometheus: *prometheus})
 		}
 	},
 }

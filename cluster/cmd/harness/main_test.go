@@ -89,6 +89,7 @@ func TestCommandLine(t *testing.T) {
 		"NodeAlias":      {reason: "The deprecated node command still works.", args: []string{"node-story", "-h"}, stdout: "usage: harness node-test-case "},
 		"EmptyCommand":   {reason: "An empty name does not match an unset alias.", args: []string{""}, code: 1, stderr: "unknown command"},
 		"AttachNowhere":  {reason: "The output must make eval fail.", args: []string{"attach", "no-such-cluster"}, code: 1, stdout: "false\n"},
+		"NoPrometheus":   {reason: "The error says how to start one.", args: []string{"prometheus", "down"}, code: 1, stderr: "FINOPS_TEST_PROMETHEUS is not set; start one"},
 		"BadHour":        {reason: "The name must include the namespace.", args: []string{"costjob", "charges-hourly"}, code: 1, stderr: "costjob needs a name"},
 	}
 	for name, tc := range cases {
@@ -121,6 +122,20 @@ func TestWithParts(t *testing.T) {
 	}
 	if text := string(out); !strings.HasPrefix(text, "http://127.0.0.1:") || !strings.HasSuffix(text, "|\n") {
 		t.Errorf("got %q, want the replay server's URL and nothing else", text)
+	}
+}
+
+// Series can be loaded without a cluster, and the provider's variable names the same server.
+func TestWithPrometheus(t *testing.T) {
+	const script = `printf 'from -1h\ncalls 7x120\n' | "$0" prometheus load - && "$0" get "$PROMETHEUS_URL/api/v1/query?query=calls"`
+	cmd := harness(t, withCommand.name, "--prometheus", "--", "sh", "-c", script, harness(t).Path)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(out), `,"7"]`) {
+		t.Errorf("got %q, want the value 7", out)
 	}
 }
 

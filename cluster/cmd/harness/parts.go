@@ -19,12 +19,13 @@ func defineParts(flags *flag.FlagSet, controlPlane bool) func() testbed.Parts {
 		database     = flags.Bool("postgres", false, "run PostgreSQL, unless "+testbed.PostgresVariable+" names a server")
 		cluster      = flags.Bool("controlplane", controlPlane, "run a Kubernetes control plane, unless "+testbed.KubeconfigVariable+" names a cluster")
 		replayed     = flags.Bool("replay", false, "serve recorded OpenCost responses")
+		prometheus   = definePrometheus(flags)
 		logs         = flags.String("logs", "", "keep the control plane's logs in this `directory`")
 		databaseArgs = definePostgres(flags)
 		replayArgs   = defineReplay(flags)
 	)
 	return func() testbed.Parts {
-		parts := testbed.Parts{ControlPlane: *cluster, Logs: *logs}
+		parts := testbed.Parts{ControlPlane: *cluster, Prometheus: *prometheus, Logs: *logs}
 		if *assets {
 			parts.Programs = toolbox.Envtest
 		}
@@ -42,6 +43,10 @@ func defineParts(flags *flag.FlagSet, controlPlane bool) func() testbed.Parts {
 
 func defineProvider(flags *flag.FlagSet) *string {
 	return flags.String("provider", "", "`path` of provider-finops (default: built from the checkout; elsewhere, found on PATH or beside the harness)")
+}
+
+func definePrometheus(flags *flag.FlagSet) *bool {
+	return flags.Bool("prometheus", false, `run an empty Prometheus for custom meters; "harness prometheus" loads series`)
 }
 
 func definePostgres(flags *flag.FlagSet) func() postgres.Options {

@@ -20,8 +20,10 @@ const indefinitely = 24 * time.Hour
 var prometheusCommand = command{
 	name:    "prometheus",
 	args:    "load FILE... | down | slow [DELAY] | up",
-	summary: "Load series into a test case's Prometheus, or simulate an outage.",
-	details: `Run it in a step of a test case with "prometheus": true in its fixture.json.
+	summary: "Load series into the harness's Prometheus, or simulate an outage.",
+	details: `It uses the Prometheus in FINOPS_TEST_PROMETHEUS. That is set in a test case with
+"prometheus": true in its fixture.json, by "harness attach" after "harness dev
+--prometheus", and by "harness with --prometheus". "harness up --prometheus" prints it.
 
   load  stores the series of each file; - is standard input
   down  closes connections without a response
@@ -30,7 +32,7 @@ var prometheusCommand = command{
 
 A file has one series per line, with values in the notation of promtool's tests:
 
-  # The first sample: a timestamp, or an offset from the current simulated hour.
+  # The first sample: a timestamp, or an offset from the current hour, simulated or real.
   from -1h
   every 1m
   up{job="app"} 1x120
@@ -50,7 +52,8 @@ func runPrometheus(ctx context.Context, args []string) error {
 	}
 	server := os.Getenv(prometheus.Variable)
 	if server == "" {
-		return errors.New(`there is no Prometheus: run this in a test case with "prometheus": true in its fixture.json`)
+		return errors.New("there is no Prometheus: " + prometheus.Variable + ` is not set; start one with "harness up --prometheus" or ` +
+			`"make dev PROMETHEUS=1", or run this in a test case with "prometheus": true in its fixture.json`)
 	}
 	if !load {
 		return prometheus.SetState(ctx, server, state)
@@ -86,8 +89,13 @@ func parseState(args []string) (prometheus.State, error) {
 	}
 }
 
+// simulatedTime returns the real time if no provider runs, as under "harness up".
 func simulatedTime(ctx context.Context) (time.Time, error) {
-	text, err := control.ClockOffset(ctx, os.Getenv(control.Variable))
+	server := os.Getenv(control.Variable)
+	if server == "" {
+		return time.Now().UTC(), nil
+	}
+	text, err := control.ClockOffset(ctx, server)
 	if err != nil {
 		return time.Time{}, err
 	}

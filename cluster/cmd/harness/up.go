@@ -21,6 +21,9 @@ var upCommand = command{
 	details: `Prints shell variable assignments such as KUBECONFIG=<file>. There is no node:
 Jobs and pods are created, but pods never run.
 
+With --prometheus, export the printed FINOPS_TEST_PROMETHEUS for "harness prometheus",
+and PROMETHEUS_URL for the provider and "kubectl finops meter try".
+
 With --catalog, the control plane is always a new one, REGISTRY is the address of an
 empty OCI registry, "harness attach" also puts solarctl on PATH, and "harness controller"
 restarts the catalog.

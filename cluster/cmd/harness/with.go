@@ -20,7 +20,8 @@ var withCommand = command{
 	summary: "Run a program against a temporary test cluster.",
 	details: `The program's environment points to the requested components:
 KUBEBUILDER_ASSETS, FINOPS_TEST_POSTGRES, FINOPS_TEST_KUBECONFIG, KUBECONFIG,
-FINOPS_TEST_OPENCOST. Its exit status is the harness's. For example:
+FINOPS_TEST_OPENCOST, FINOPS_TEST_PROMETHEUS, PROMETHEUS_URL. Its exit status is
+the harness's. For example:
 
   harness with --assets --postgres -- go test ./...`,
 	define: func(flags *flag.FlagSet) func(context.Context, []string) error {
