@@ -53,8 +53,8 @@ demo-catalog: harness ## Run a demo of the component catalog, up to a published 
 	@$(HARNESS) demo --catalog $(if $(KEEP),--keep)
 
 .PHONY: dev
-dev: harness ## Run a development cluster; rebuild and restart the provider when files change.
-	@$(HARNESS) dev
+dev: harness ## Run a development cluster; rebuild and restart the provider when files change (PROMETHEUS=1 adds Prometheus).
+	@$(HARNESS) dev $(if $(PROMETHEUS),--prometheus)
 
 .PHONY: node
 node: harness ## Run a cluster with a real node and the provider image (needs root).
