@@ -1,2 +1,2 @@
-// Package meters compares the bill of the example CPU meter with the kernel's counters on a real node.
+// Package meters tests the example meters on real exporters: the kubelet's cAdvisor and kube-state-metrics.
 package meters

@@ -35,9 +35,8 @@ const (
 	programsVariable = "FINOPS_TEST_PROGRAMS"
 )
 
-// scrapeConfig gives cAdvisor's series the target labels of kube-prometheus.
-const scrapeConfig = `scrape_configs:
-  - job_name: kubelet
+// scrapeConfig is a job for cAdvisor, with the target labels of kube-prometheus.
+const scrapeConfig = `  - job_name: %s
     scrape_interval: 15s
     scheme: https
     metrics_path: /metrics/cadvisor
@@ -63,7 +62,7 @@ func check(t *testing.T, err error) {
 func reexecIsolated(t *testing.T) {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		fmt.Println("not root: skipping the CPU meter's test; run 'sudo make conformance'")
+		fmt.Println("not root: skipping " + t.Name() + "; run 'sudo make conformance'")
 		t.Skip(namespaces.ErrNotRoot)
 	}
 	ctx, programs := t.Context(), t.TempDir()
@@ -96,6 +95,19 @@ type cluster struct {
 func startCluster(t *testing.T) *cluster {
 	t.Helper()
 	ctx := t.Context()
+	c := startNode(t)
+	c.startPrometheus(c.cAdvisorJob("kubelet"))
+	check(t, c.inst.InstallCRDsAndRBAC(ctx))
+	// The clock lags, so that Subscriptions are active for the whole minute in which pods start.
+	check(t, c.inst.Product.MoveTo(ctx, time.Now().Add(-2*time.Minute)))
+	check(t, c.inst.RegisterWebhooks(ctx))
+	return c
+}
+
+// startNode returns a cluster in which neither Prometheus nor the provider runs yet.
+func startNode(t *testing.T) *cluster {
+	t.Helper()
+	ctx := t.Context()
 	root, err := toolbox.ProjectRoot(".")
 	check(t, err)
 	// cAdvisor finds containers only through containerd's default socket. /run is private here.
@@ -109,11 +121,7 @@ func startCluster(t *testing.T) *cluster {
 	check(t, err)
 	t.Cleanup(c.inst.Stop)
 	c.importWorkload()
-	c.startPrometheus()
-	check(t, c.inst.InstallCRDsAndRBAC(ctx))
-	// The clock lags, so that Subscriptions are active for the whole minute in which pods start.
-	check(t, c.inst.Product.MoveTo(ctx, time.Now().Add(-2*time.Minute)))
-	check(t, c.inst.RegisterWebhooks(ctx))
+	c.apply("setup.yaml", nil)
 	return c
 }
 
@@ -125,38 +133,48 @@ func (c *cluster) importWorkload() {
 	check(c.t, c.inst.Testbed.Node.Import(c.t.Context(), archive))
 }
 
-func (c *cluster) startPrometheus() {
-	c.apply("setup.yaml", nil)
+func (c *cluster) cAdvisorJob(name string) string {
 	ca := filepath.Join(filepath.Dir(c.inst.Testbed.Kubeconfig), "ca.crt")
 	token := c.kubectl("create", "token", "prometheus", "--namespace=default")
-	server, err := prometheus.Start(c.t.Context(), prometheus.Options{Configuration: fmt.Sprintf(scrapeConfig, ca, token, node.Address), Progress: c.t.Output()})
+	return fmt.Sprintf(scrapeConfig, name, ca, token, node.Address)
+}
+
+// startPrometheus starts an empty Prometheus, and returns when it has scraped each of the jobs.
+func (c *cluster) startPrometheus(jobs ...string) {
+	o := prometheus.Options{Configuration: "scrape_configs:\n" + strings.Join(jobs, ""), Progress: c.t.Output()}
+	server, err := prometheus.Start(c.t.Context(), o)
 	check(c.t, err)
 	c.t.Cleanup(server.Stop)
 	c.inst.Product.Prometheus = server.URL
-	c.awaitSeries("up == 1")
+	c.awaitSeries(fmt.Sprint("sum(up) == ", len(jobs)))
 }
 
-// awaitSeries waits until a query has a result.
-func (c *cluster) awaitSeries(query string) {
+// awaitSeries waits until a query has a result, and returns its first value.
+func (c *cluster) awaitSeries(query string) float64 {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), timeout)
 	defer cancel()
+	var body struct {
+		Data struct {
+			Result []struct {
+				Value [2]json.Number `json:"value"`
+			} `json:"result"`
+		} `json:"data"`
+	}
 	check(c.t, process.WaitFor(ctx, query, func(context.Context) error {
 		response, err := http.PostForm(c.inst.Product.Prometheus+"/api/v1/query", url.Values{"query": {query}})
 		if err != nil {
 			return err
 		}
 		defer func() { _ = response.Body.Close() }()
-		var body struct {
-			Data struct {
-				Result []any `json:"result"`
-			} `json:"data"`
-		}
 		if err := json.NewDecoder(response.Body).Decode(&body); err != nil || len(body.Data.Result) > 0 {
 			return err
 		}
 		return errors.New("no series; status " + response.Status)
 	}))
+	value, err := body.Data.Result[0].Value[1].Float64()
+	check(c.t, err)
+	return value
 }
 
 // apply applies a file of testdata, with ${NAME} replaced.
