@@ -22,6 +22,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/charging"
 	"github.com/provider-finops/provider-finops/test/bench/collect"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
+	"github.com/provider-finops/provider-finops/test/bench/meters"
 	"github.com/provider-finops/provider-finops/test/bench/resolver"
 )
 
@@ -29,6 +30,7 @@ import (
 func goals() []bench.Goal {
 	return slices.Concat[[]bench.Goal](
 		collect.Goals(),
+		meters.Goals(),
 		charging.Goals(),
 		billing.Goals(),
 		lifecycle.Goals(),

@@ -34,7 +34,7 @@ func retired() map[string]string {
 		"S7":              "goals S5 and S6 time scans; no goal times a notification",
 		"S8 S11 S11b":     "goal S10 times a patch version from the locks to 100 Targets",
 		"S13 S13m":        "nothing replaces it, because its baseline was the last release without the catalog",
-		"P16 P17 P18 G9":  "nothing replaces it, because Prometheus takes most of the time of a meter run",
+		"G9":              "goal P17 times a counter at one size",
 		"P14r B4 B5 S12":  "nothing replaces it, so that a whole run fits into 30 minutes",
 	} {
 		for id := range strings.FieldsSeq(ids) {
