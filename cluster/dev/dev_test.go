@@ -30,7 +30,8 @@ func TestConformanceRebuildOnChange(t *testing.T) {
 	attached := attach(t, root)
 	attached("kubectl get crd costjobs.finops.stakater.com")
 	attached(`test -n "$FINOPS_TEST_PROMETHEUS" && test "$FINOPS_TEST_PROMETHEUS" = "$PROMETHEUS_URL"`)
-	attached("kubectl apply -f examples/meters/storage.yaml && kubectl wait custommeter storage --for=condition=Ready --timeout=240s")
+	attached("kubectl apply -f examples/meters/storage.yaml -f examples/meters/plan/costjob.yaml")
+	attached("kubectl wait custommeter storage --for=condition=Ready --timeout=240s") // Only if the controller reaches Prometheus.
 
 	// Add a log line that identifies the new binary.
 	write(t, root, "cmd/provider-finops/zz.go", "package main\n\nimport \"os\"\n\nfunc init() { _, _ = os.Stderr.WriteString(\"new build marker\\n\") }\n")
