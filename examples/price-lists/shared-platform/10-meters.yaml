@@ -39,12 +39,15 @@ spec:
         ), 0)
       ), 128 * 2^20)
     divisor: "1048576"
-    # It returns the targets of both exporters, so that an outage of any one is noticed.
+    # It returns the targets of both exporters, so that an outage of any one is noticed, and
+    # nothing without working sets, because the query would then bill requests alone.
     healthQuery: |
-      up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
-        and on () up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
-      or up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
-        and on () up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
+      (
+        up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
+        or up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+      )
+      and on () up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
+      and on () count(container_memory_working_set_bytes{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"})
 ---
 # The requested size of bound claims, by StorageClass.
 apiVersion: finops.stakater.com/v1alpha1
