@@ -101,8 +101,9 @@ spec:
                       rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                   healthQuery:
                     description: |-
-                      HealthQuery returns a series while the data can be trusted. An hour in which it is
-                      ever empty is doubtful. If omitted, it is up.
+                      HealthQuery returns a series for each healthy exporter. An hour is doubtful if one was
+                      down for over five minutes, or if the result was empty. If omitted, the exporters are
+                      the targets that the query's series come from.
                     maxLength: 4096
                     type: string
                   ignoreLabels:
@@ -166,6 +167,9 @@ spec:
                 - message: subtractQuery needs the type Counter; subtract in a Gauge's
                     query instead
                   rule: '!has(self.subtractQuery) || self.type == ''Counter'''
+                - message: distinctLabels needs the type Counter; a Gauge's series
+                    are always added
+                  rule: '!has(self.distinctLabels) || self.type == ''Counter'''
               unit:
                 description: Unit is what a rate prices, for example GiB-Hours or
                   Requests. It is immutable.

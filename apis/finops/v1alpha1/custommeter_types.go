@@ -52,6 +52,7 @@ const (
 // pod, controller_kind and controller. Usage sources select by these labels.
 // +kubebuilder:validation:XValidation:rule="self.type == 'Counter' || !has(self.startTimeQuery) && !has(self.ignoreLabels)",message="startTimeQuery and ignoreLabels apply only to type Counter; aggregate a Gauge in its query"
 // +kubebuilder:validation:XValidation:rule="!has(self.subtractQuery) || self.type == 'Counter'",message="subtractQuery needs the type Counter; subtract in a Gauge's query instead"
+// +kubebuilder:validation:XValidation:rule="!has(self.distinctLabels) || self.type == 'Counter'",message="distinctLabels needs the type Counter; a Gauge's series are always added"
 type PrometheusSource struct {
 	// Type is Gauge for a level, which is evaluated at the end of each minute and gives
 	// unit-hours, or Counter for a total, whose increases are added. It is immutable.
@@ -88,8 +89,9 @@ type PrometheusSource struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('[1-9]')",message=`must be above zero, such as "1073741824"`
 	Divisor Decimal `json:"divisor,omitempty"`
 
-	// HealthQuery returns a series while the data can be trusted. An hour in which it is
-	// ever empty is doubtful. If omitted, it is up.
+	// HealthQuery returns a series for each healthy exporter. An hour is doubtful if one was
+	// down for over five minutes, or if the result was empty. If omitted, the exporters are
+	// the targets that the query's series come from.
 	// +optional
 	// +kubebuilder:validation:MaxLength=4096
 	HealthQuery string `json:"healthQuery,omitempty"`

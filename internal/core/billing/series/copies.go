@@ -26,14 +26,14 @@ type profile struct {
 // and whose values follow each other.
 func (c *Counters) mergeUndeclaredCopies() error {
 	slices.SortStableFunc(c.all, func(a, b *counter) int {
-		return cmp.Or(cmp.Compare(a.kin.family, b.kin.family), cmp.Compare(a.lastValue, b.lastValue))
+		return cmp.Or(cmp.Compare(a.hashes.family, b.hashes.family), cmp.Compare(a.lastValue, b.lastValue))
 	})
 	var compared []*profile
 	for i, one := range c.all {
-		if i == 0 || c.all[i-1].kin.family != one.kin.family {
+		if i == 0 || c.all[i-1].hashes.family != one.hashes.family {
 			compared = compared[:0]
 		}
-		isLast := i+1 == len(c.all) || c.all[i+1].kin.family != one.kin.family
+		isLast := i+1 == len(c.all) || c.all[i+1].hashes.family != one.hashes.family
 		if one.carried || isLast && len(compared) == 0 {
 			continue
 		}
@@ -57,7 +57,7 @@ func (c *Counters) mergeInto(others []*profile, p *profile) bool {
 		if !p.follows(other) {
 			continue
 		}
-		if !p.counter.kin.isOtherTarget(other.counter.kin) {
+		if !p.counter.hashes.isOtherTarget(other.counter.hashes) {
 			other.absorb(p)
 			return true
 		}
@@ -76,7 +76,7 @@ func (p *profile) absorb(other *profile) {
 		one.merged = &mergedCopies{separate: p.total, onlyReplicas: true}
 	}
 	one.merged.separate = one.merged.separate.Add(other.total)
-	one.merged.onlyReplicas = one.merged.onlyReplicas && one.kin.unreplicated == other.counter.kin.unreplicated
+	one.merged.onlyReplicas = one.merged.onlyReplicas && one.hashes.unreplicated == other.counter.hashes.unreplicated
 	if other.counter.first < one.first {
 		one.first = other.counter.first
 		one.fromZero = other.counter.fromZero
@@ -149,7 +149,7 @@ func (p *profile) follows(other *profile) bool {
 	if shared == missed || step == 0 {
 		return false
 	}
-	if p.counter.kin.source == other.counter.kin.source {
+	if p.counter.hashes.source == other.counter.hashes.source {
 		return missed <= 3*(shared-missed) // One copy can be faulty for much of the hour.
 	}
 	return missed*minutesPerMiss <= shared && (min(p.busy, other.busy) >= minBusyMinutes || level > manySteps*step)

@@ -58,7 +58,7 @@ type counter struct {
 	lowest, lastValue float64 // Among the samples that were added first.
 
 	starts                         *starts // Nil if unknown.
-	kin                            kin
+	hashes                         labelHashes
 	shape, name, cgroup, container uint64        // Hashes; zero for a missing label.
 	merged                         *mergedCopies // Nil unless it includes undeclared copies.
 
@@ -123,7 +123,7 @@ func (c *Counters) Add(s *Series) error {
 			return err
 		}
 	}
-	if one.kin.device != 0 {
+	if one.hashes.device != 0 {
 		c.tenures.add(one, s.Samples, c.end-minuteMillis)
 	}
 	return c.addPart(one, s)
@@ -163,7 +163,7 @@ func rises(samples []Sample, from int64) (sum decimal.Decimal) {
 func (c *Counters) newCounter(identifying Labels, first Sample) *counter {
 	return &counter{
 		key: c.intern(c.checker.key(identifying)), first: first.At, resumed: first.At, lowest: first.Value.Float64(), order: len(c.all),
-		starts: c.match(identifying), kin: c.kinOf(identifying), shape: shapeOf(identifying),
+		starts: c.match(identifying), hashes: c.hashesOf(identifying), shape: shapeOf(identifying),
 		name: hashText(identifying.Get(NameLabel)), cgroup: hashText(identifying.Get("id")), container: hashText(identifying.Get("container")),
 	}
 }

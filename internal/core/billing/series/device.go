@@ -27,7 +27,7 @@ func (all tenures) add(one *counter, samples []Sample, before int64) {
 			continue
 		}
 		if last.At < before {
-			all[one.kin.device] = append(all[one.kin.device], tenure{holder: one, first: samples[first], last: last})
+			all[one.hashes.device] = append(all[one.hashes.device], tenure{holder: one, first: samples[first], last: last})
 		}
 		first = i + 1
 	}
@@ -42,7 +42,7 @@ func (all tenures) sort() {
 // lent reports whether another workload held a counter's device between two of its samples, with
 // values that lie between theirs.
 func (all tenures) lent(one *counter, from, to Sample) bool {
-	list := all[one.kin.device]
+	list := all[one.hashes.device]
 	i, _ := slices.BinarySearchFunc(list, from.At+1, func(t tenure, at int64) int { return cmp.Compare(t.first.At, at) })
 	for _, t := range list[i:min(i+maxRelatives, len(list))] {
 		if t.first.At >= to.At {
@@ -61,7 +61,7 @@ func (all tenures) lent(one *counter, from, to Sample) bool {
 // rebaseLent marks the steps of a counter during which another workload held its device. The
 // first sample is a step from the counter's start.
 func (all tenures) rebaseLent(one *counter, samples []copySample) {
-	if len(samples) == 0 || len(all[one.kin.device]) == 0 {
+	if len(samples) == 0 || len(all[one.hashes.device]) == 0 {
 		return
 	}
 	started, _ := one.starts.latest(samples[0].At)
@@ -78,8 +78,8 @@ func (c *Counters) Devices(size int, visit func([]Labels) error) error {
 	seen := map[uint64]bool{}
 	var returned []*counter
 	for _, one := range c.all {
-		if one.returned && one.kin.device != 0 && !seen[one.kin.device] {
-			seen[one.kin.device] = true
+		if one.returned && one.hashes.device != 0 && !seen[one.hashes.device] {
+			seen[one.hashes.device] = true
 			returned = append(returned, one)
 		}
 	}
@@ -103,7 +103,7 @@ func (c *Counters) AddHolder(s *Series) error {
 	if c.holders > MaxRead {
 		return errTooManySeries
 	}
-	device := c.kinOf(labels).device
+	device := c.hashesOf(labels).device
 	for i, sample := range s.Samples {
 		if i == 0 || !sample.Value.Equal(s.Samples[i-1].Value) {
 			c.tenures[device] = append(c.tenures[device], tenure{holder: holder, first: sample, last: sample})

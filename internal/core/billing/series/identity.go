@@ -104,8 +104,8 @@ func digestOf(ls Labels) (d digest) {
 	return d
 }
 
-// kin holds hashes of parts of a counter's labels. Counters with an equal hash are related.
-type kin struct {
+// labelHashes holds hashes of parts of a counter's labels. Counters with an equal hash are related.
+type labelHashes struct {
 	family       uint64 // They could be undeclared copies.
 	source       uint64 // They also have one instance and service.
 	unreplicated uint64 // They differ only in labels that name a replica.
@@ -117,10 +117,12 @@ type kin struct {
 }
 
 // isOtherTarget reports whether one job scrapes two counters from different addresses.
-func (k kin) isOtherTarget(other kin) bool { return k.job == other.job && k.instance != other.instance }
+func (k labelHashes) isOtherTarget(other labelHashes) bool {
+	return k.job == other.job && k.instance != other.instance
+}
 
-func (c *Counters) kinOf(identifying Labels) kin {
-	k := kin{job: hashText(identifying.Get("job")), instance: hashText(identifying.Get("instance"))}
+func (c *Counters) hashesOf(identifying Labels) labelHashes {
+	k := labelHashes{job: hashText(identifying.Get("job")), instance: hashText(identifying.Get("instance"))}
 	for _, l := range identifying {
 		hash := maphash.Comparable(seeds[0], l)
 		if k.instance != 0 && !c.namesWorkload(l.Name) {
