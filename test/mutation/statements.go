@@ -48,8 +48,8 @@ func statementMutants() []mutant {
 		{
 			name: "month end: an undated edit changes the month that has ended",
 			file: "internal/core/billing/contract/history.go",
-			old:  "month: month, whole: applies}",
-			new:  "month: month, whole: true}",
+			old:  "month: month, whole: applies,",
+			new:  "month: month, whole: true,",
 			pkg:  dir,
 			run:  "TestRandomEdits",
 		},
