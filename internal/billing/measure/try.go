@@ -76,7 +76,8 @@ func (m *Meter) Try(ctx context.Context, from, end, now time.Time, unit string, 
 	}
 	t.Total = m.Quantity(all.Total)
 	t.warnIf(all.Series == 0, "the query returns no series; unless nothing was in use, check its metric names and labels, and Prometheus's retention")
-	t.warnIf(noNamespace.Sign() > 0, "%s %s have no label %s and cannot be billed; keep it, as in sum by (%[3]s) (...)", m.Quantity(noNamespace), unit, m.Owner())
+	t.warnIf(noNamespace.Sign() > 0, "%s %s have no label %s and cannot be billed; name another in namespaceLabel, or keep it in a Gauge's query, as in sum by (%[3]s) (...)",
+		m.Quantity(noNamespace), unit, m.Owner())
 	t.warnIf(noClass.Sign() > 0, "%s %s have no label %s and need a rate without a class; keep it in the query, or correct classLabel", m.Quantity(noClass), unit, m.ClassLabel)
 	for _, p := range problems {
 		t.Warnings = append(t.Warnings, p.Message)

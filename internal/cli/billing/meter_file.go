@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -81,14 +82,44 @@ func parseMeter(document []byte) (m fileMeter, _ error) {
 		return m, errors.New("set exactly one of spec.prometheus and spec.declared")
 	case spec.Prometheus == nil:
 		return m, nil
-	case strings.TrimSpace(spec.Prometheus.Query) == "":
-		return m, errors.New("spec.prometheus.query is required")
-	case spec.Prometheus.Type == v1alpha1.MetricTypeGauge && (spec.Prometheus.StartTimeQuery != "" || len(spec.Prometheus.IgnoreLabels) > 0):
-		return m, errors.New("startTimeQuery and ignoreLabels apply only to type Counter; aggregate a Gauge in its query")
-	case spec.Prometheus.Type == v1alpha1.MetricTypeGauge && spec.Prometheus.SubtractQuery != "":
-		return m, errors.New("subtractQuery needs the type Counter; subtract in a Gauge's query instead")
+	}
+	if err := validateSource(spec.Prometheus); err != nil {
+		return m, err
 	}
 	m.Kind = meter.Kind(spec.Prometheus.Type)
 	m.definition, err = objects.MeterDefinition(spec.Prometheus)
 	return m, err
+}
+
+var prometheusLabel = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_.]*$`)
+
+// validateSource repeats rules of the CRD, because no API server checks the file.
+func validateSource(p *v1alpha1.PrometheusSource) error {
+	gauge := p.Type == v1alpha1.MetricTypeGauge
+	switch {
+	case strings.TrimSpace(p.Query) == "":
+		return errors.New("spec.prometheus.query is required")
+	case gauge && (p.StartTimeQuery != "" || len(p.IgnoreLabels) > 0):
+		return errors.New("startTimeQuery and ignoreLabels apply only to type Counter; aggregate a Gauge in its query")
+	case gauge && p.SubtractQuery != "":
+		return errors.New("subtractQuery needs the type Counter; subtract in a Gauge's query instead")
+	case gauge && len(p.DistinctLabels) > 0:
+		return errors.New("distinctLabels needs the type Counter; a Gauge's series are always added")
+	}
+	for _, field := range []struct {
+		name   string
+		labels []string
+	}{
+		{"namespaceLabel", []string{p.NamespaceLabel}},
+		{"classLabel", []string{p.ClassLabel}},
+		{"ignoreLabels", p.IgnoreLabels},
+		{"distinctLabels", p.DistinctLabels},
+	} {
+		for _, label := range field.labels {
+			if label != "" && !prometheusLabel.MatchString(label) {
+				return fmt.Errorf("spec.prometheus.%s: %.80q is not a Prometheus label name; use letters, digits and underscores", field.name, label)
+			}
+		}
+	}
+	return nil
 }

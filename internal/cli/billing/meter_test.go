@@ -42,7 +42,7 @@ storage   shop                       1   KiB-Hours
 storage   shop        ssd          1.5   KiB-Hours
 storage   TOTAL                      3   KiB-Hours
 `, table.stdout)
-	for _, warning := range []string{"0.5 KiB-Hours have no label namespace", "1 KiB-Hours have no label class"} {
+	for _, warning := range []string{"0.5 KiB-Hours have no label namespace and cannot be billed; name another in namespaceLabel", "1 KiB-Hours have no label class"} {
 		wantEqual(t, true, strings.Contains(table.stderr, warning))
 	}
 
@@ -62,6 +62,11 @@ storage   TOTAL                      3   KiB-Hours
 		"Empty":       {"query: disk", "query: absent_metric", "", 0, "returns no series"},
 		"Syntax":      {"query: disk", "query: sum(disk", "", exitFailed, `meter "storage": cannot measure hour 2027-02-03T11:00:00Z: spec.prometheus.query: the query was rejected`},
 		"NoSelector":  {"Gauge, query: disk", "Counter, query: sum(disk)", "", exitFailed, "must be a series selector"},
+		"Namespace":   {"classLabel: class", "namespaceLabel: a-b", "", exitUsage, `spec.prometheus.namespaceLabel: "a-b" is not a Prometheus label name`},
+		"Class":       {"classLabel: class", "classLabel: a/b", "", exitUsage, `spec.prometheus.classLabel: "a/b" is not`},
+		"Ignored":     {"Gauge,", "Counter, ignoreLabels: [a, 1b],", "", exitUsage, `spec.prometheus.ignoreLabels: "1b" is not`},
+		"Distinct":    {"Gauge,", "Counter, distinctLabels: [a b],", "", exitUsage, `spec.prometheus.distinctLabels: "a b" is not`},
+		"NoCounter":   {"Gauge,", "Gauge, distinctLabels: [job],", "", exitUsage, "distinctLabels needs the type Counter"},
 		"Misspelt":    {"classLabel", "classlabel", "", exitUsage, `unknown field "spec.prometheus.classlabel"`},
 		"Number":      {`"1024"`, "1024", "", exitUsage, "quote numbers"},
 		"ZeroDivisor": {`"1024"`, `"0"`, "", exitUsage, "divisor must be a number above zero"},

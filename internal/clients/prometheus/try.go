@@ -157,7 +157,8 @@ func (t Trial) judge(d *series.Definition, healthy bool) Trial {
 	case t.Series == 0:
 		return t.with(EmptyResult, "spec.prometheus.query returns no series at present; unless nothing is in use, check its metric names and labels")
 	case t.WithoutNamespace == t.Series:
-		return t.with(MissingNamespace, "no series of spec.prometheus.query has the label %s; keep it, as in sum by (%[1]s) (...)", d.Owner())
+		return t.with(MissingNamespace, "no series of spec.prometheus.query has the label %s; "+
+			"name another in namespaceLabel, or keep it in a Gauge's query, as in sum by (%[1]s) (...)", d.Owner())
 	case t.WithoutClass == t.Series:
 		return t.with(MissingClass, "no series of spec.prometheus.query has the label %s; keep it in the query, or correct classLabel", d.ClassLabel)
 	case !healthy:
