@@ -96,6 +96,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"currencies", "crds", c.currencies},
 		{"shared-contracts", "schema", c.sharedContracts},
 		{"false-resets", "schema", c.falseResets},
+		{"held-usage", "schema", c.heldUsage},
 	}
 	checks := make([]Check, len(steps))
 	passed := map[string]bool{"": true}

@@ -117,38 +117,6 @@ func (c *checker) readNeeds(ctx context.Context) (needs collectionNeeds) {
 	return needs
 }
 
-// customMeters finds meters that are not ready, whose last trial got no answer, or whose
-// monitoring lacks something.
-func (c *checker) customMeters(ctx context.Context) Check {
-	var list v1alpha1.CustomMeterList
-	if err := c.Cluster.List(ctx, &list); meta.IsNoMatchError(err) {
-		return newCheck(Skipped, "To use them, apply or activate their CRD.", "the API server does not serve CustomMeters")
-	} else if err != nil {
-		return unreadable(err)
-	}
-	var faults, lacks []string
-	for _, m := range list.Items {
-		if monitored := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.TypeWellMonitored); monitored != nil && monitored.Status != "True" {
-			lacks = append(lacks, m.Name+" ("+monitored.Message+")")
-		}
-		switch ready := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.TypeReady); {
-		case ready == nil && c.Now.Sub(m.CreationTimestamp.Add(c.ClockOffset)) > reconcileDelay:
-			faults = append(faults, m.Name+" (not reconciled)")
-		case ready != nil && ready.Status != "True":
-			faults = append(faults, m.Name+" ("+ready.Reason+")")
-		case m.GetCondition(v1alpha1.TypeMeasuring).Reason == v1alpha1.ReasonPrometheusUnreachable:
-			faults = append(faults, m.Name+" ("+v1alpha1.ReasonPrometheusUnreachable+")")
-		}
-	}
-	if len(faults) > 0 {
-		return newCheck(Warn, "Run kubectl describe custommeter. Without conditions, check the controller's RBAC rules.", "cannot measure %s", abridge(faults))
-	}
-	if len(lacks) > 0 {
-		return newCheck(Warn, "Change the monitoring or the meter as described, and check it with kubectl finops meter try.", "amounts may be wrong for %s", abridge(lacks))
-	}
-	return newCheck(OK, "", "no CustomMeter has a fault")
-}
-
 // costJobFault returns what is wrong with a CostJob, or "".
 func (c *checker) costJobFault(job *v1alpha1.CostJob) string {
 	since := job.CreationTimestamp.Add(c.ClockOffset)
