@@ -124,7 +124,7 @@ The cluster is running, and the controller is rebuilt on every change. In anothe
   harness next-hour     # advance to the next full hour and run every CostJob
   harness time +30m     # only advance the simulated time
 {{- if .Prometheus}}
-  harness prometheus load FILE   # store series for custom meters; see --help
+  harness prometheus load FILE   # store series for custom meters; see harness prometheus --help
 {{- end}}
   psql "$DSN" -c 'SELECT window_start, charge_source, amount_micros FROM subscription_charges ORDER BY 1'
   tail -f {{.Logs}}/controller.log
