@@ -55,7 +55,7 @@ func (c *Client) send(ctx context.Context, r request) (*http.Response, error) {
 			return response, err
 		}
 		pause := retryAfter(response.Header, time.Second<<(attempt-1))
-		if deadline, limited := ctx.Deadline(); pause > longestPause || limited && time.Until(deadline) < pause {
+		if deadline, limited := ctx.Deadline(); pause > longestPause || limited && time.Until(deadline) < pause { //nolint:forbidigo // Deadlines use the real clock.
 			return response, nil
 		}
 		_ = response.Body.Close()
@@ -73,7 +73,7 @@ func retryAfter(header http.Header, fallback time.Duration) time.Duration {
 		return time.Duration(seconds) * time.Second
 	}
 	if at, err := http.ParseTime(value); err == nil {
-		return time.Until(at)
+		return time.Until(at) //nolint:forbidigo // The server uses the real clock.
 	}
 	return fallback
 }
