@@ -29,6 +29,12 @@ func (m *Meter) Outages(ctx context.Context, w series.Window) ([]series.Doubt, e
 	if err := m.eachOf(ctx, "query", queries, from, to, outages.AddOwner); err != nil {
 		return nil, err
 	}
+	err = outages.DropReplaced(func(queries []string, from, to time.Time, visit func(*series.Series)) error {
+		return m.eachOf(ctx, "query", queries, from, to, visit)
+	})
+	if err != nil {
+		return nil, err
+	}
 	if err := m.eachOf(ctx, "query", outages.SourceQueries(), w.Start, w.End(), outages.AddSource); err != nil {
 		return nil, err
 	}

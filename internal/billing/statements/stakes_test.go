@@ -49,7 +49,13 @@ func TestStakesBlockFromOnePercent(t *testing.T) {
 	ledger := func(doubt collection.Doubt, days int) string {
 		return fmt.Sprintf("UPDATE custom_meter_hours SET doubt = '%s' WHERE hour IN (SELECT '2027-01-01Z'::timestamptz + make_interval(hours => 24 * n) FROM generate_series(0, %d) AS n);", doubt, days-1)
 	}
-	const a = "HoursMissing cpu: a"
+	const (
+		a    = "HoursMissing cpu: a"
+		idle = "ALTER TABLE custom_usage DISABLE TRIGGER USER; DELETE FROM custom_usage WHERE namespace = 'a'"
+		// The exporter returns on 1 February at 02:00.
+		returns = `UPDATE custom_doubts SET hour = '2027-02-01T02:00Z'; CREATE TEMP TABLE later AS TABLE custom_meter_hours LIMIT 1;
+			UPDATE later SET hour = '2027-02-01T02:00Z'; INSERT INTO custom_meter_hours TABLE later`
+	)
 	for name, tc := range map[string]struct{ sql, want, message string }{
 		"ExactlyOnePercent": {sql: doubts("a", "copies", 1, 892, 0) + "UPDATE custom_doubts SET at_stake = 892.8"},
 		"AboveOnePercent":   {doubts("a", "copies", 1, 893, 0), a, `namespace "a" worth up to 22.325`},
@@ -58,13 +64,15 @@ func TestStakesBlockFromOnePercent(t *testing.T) {
 		"NoPayer":           {sql: doubts("system", "copies", 31, 1e6, 60)},
 		"NoRate":            {sql: doubts("a", "copies", 31, 1e6, 60) + "UPDATE custom_meter_hours SET pricebook_id = NULL"},
 		"LargestHour":       {doubts("a", "invalid", 1, 0, 30) + "UPDATE custom_meter_hours SET sum_per_unit = 3 WHERE hour = '2027-01-09Z'", a, "worth up to 30.00"},
-		"NoUsageAtAll": {
-			doubts("a", "invalid", 1, 0, 1) + "ALTER TABLE custom_usage DISABLE TRIGGER USER; DELETE FROM custom_usage WHERE namespace = 'a'", a, "an unknown amount",
-		},
-		"ShortOutage":      {sql: doubts("*", "exporter_down", 7, 0, 60) + ledger(collection.Unhealthy, 7)},
-		"LongOutage":       {doubts("*", "exporter_down", 8, 0, 60) + ledger(collection.Unhealthy, 8), a + ", HoursMissing cpu: b", "worth up to 24.00"},
-		"FewLateSamples":   {sql: doubts("a", "late", 1, 60, 0) + ledger(collection.ArrivedLate, 1)},
-		"UnrecordedOutage": {doubts("a", "late", 1, 60, 0) + ledger(collection.Unhealthy, 1), "HoursMissing cpu: 2027-01-01T00", "Prometheus"},
+		"NoUsageAtAll":      {doubts("a", "invalid", 1, 0, 1) + idle, a, "an unknown amount"},
+		"IdleAndObserved":   {sql: doubts("a", "exporter_down", 1, 0, 46) + doubts("*", "exporter_down", 8, 0, 50) + idle},
+		"IdleButUnobserved": {doubts("a", "exporter_down", 1, 0, 47) + doubts("*", "exporter_down", 8, 0, 50) + idle, a, "an unknown amount"},
+		"AbsentAtMonthEnd":  {doubts("a", "exporter_down", 1, 0, 720) + returns, a, "worth up to 30.00"},
+		"AbsentInNextMonth": {sql: doubts("a", "exporter_down", 1, 0, 120) + returns},
+		"ShortOutage":       {sql: doubts("*", "exporter_down", 7, 0, 60) + ledger(collection.Unhealthy, 7)},
+		"LongOutage":        {doubts("*", "exporter_down", 8, 0, 60) + ledger(collection.Unhealthy, 8), a + ", HoursMissing cpu: b", "worth up to 24.00"},
+		"FewLateSamples":    {sql: doubts("a", "late", 1, 60, 0) + ledger(collection.ArrivedLate, 1)},
+		"UnrecordedOutage":  {doubts("a", "late", 1, 60, 0) + ledger(collection.Unhealthy, 1), "HoursMissing cpu: 2027-01-01T00", "Prometheus"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{f.DB, t}

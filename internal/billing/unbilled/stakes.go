@@ -13,6 +13,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
 // A Stake is what a doubt may have kept off the charges of one Subscription.
@@ -29,7 +30,7 @@ type Stake struct {
 // stakes, ordered by meter and hour. Unknown minutes are estimated from the period's usage.
 func EachStake(ctx context.Context, snap *store.Snapshot, p bill.Period, now time.Time, visit func(*postgres.PricedDoubt, []Stake) error) error {
 	a := appraisal{hours: postgres.Hours{First: p.From, End: p.To}}
-	doubts, err := postgres.PricedDoubts(ctx, snap.Tx, snap.ClusterID, a.hours)
+	doubts, err := readDoubts(ctx, snap, a.hours)
 	if err != nil {
 		return err
 	}
@@ -42,6 +43,7 @@ func EachStake(ctx context.Context, snap *store.Snapshot, p bill.Period, now tim
 	if err := a.readPeaks(ctx, snap, doubts); err != nil {
 		return err
 	}
+	a.sumOutages(doubts)
 	if a.books, err = postgres.RecordedPriceBooks(ctx, snap.Tx, snap.ClusterID); err != nil {
 		return err
 	}
@@ -57,6 +59,29 @@ func EachStake(ctx context.Context, snap *store.Snapshot, p bill.Period, now tim
 	return nil
 }
 
+// readDoubts returns the doubts of some hours. The minutes of an absent exporter are recorded with
+// the hour of its return, so those that precede the end count in the last hour.
+func readDoubts(ctx context.Context, snap *store.Snapshot, hours postgres.Hours) ([]postgres.PricedDoubt, error) {
+	all, err := postgres.PricedDoubts(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: hours.First, End: hours.End.Add(series.MaxAbsence)})
+	if err != nil {
+		return nil, err
+	}
+	doubts := all[:0]
+	for i := range all {
+		d := &all[i]
+		if !d.Hour.Before(hours.End) {
+			elapsed := int(d.Hour.Sub(hours.End) / time.Minute)
+			if d.Cause != series.ExporterDown || d.UnknownMinutes <= max(elapsed, charge.MinutesPerHour) {
+				continue
+			}
+			d.UnknownMinutes -= elapsed
+			d.Hour = hours.End.Add(-hour.Length)
+		}
+		doubts = append(doubts, *d)
+	}
+	return doubts, nil
+}
+
 // An appraisal holds what is needed to price the doubts of a period.
 type appraisal struct {
 	hours  postgres.Hours
@@ -64,6 +89,37 @@ type appraisal struct {
 	payers charge.NamespaceIndex[*span]
 	named  map[*span][]string // The namespace of each source of a payer, which may be empty.
 	peaks  map[meter.Name]map[string]charge.Peaks
+
+	outages map[outageKey]int // Unknown minutes.
+}
+
+// An outageKey has no namespace for the outages of a whole meter.
+type outageKey struct {
+	meter     meter.Name
+	namespace string
+}
+
+func (a *appraisal) sumOutages(doubts []postgres.PricedDoubt) {
+	a.outages = map[outageKey]int{}
+	for i := range doubts {
+		if d := &doubts[i]; d.Cause == series.ExporterDown {
+			a.outages[outageKey{meter: d.Meter, namespace: d.Namespace}] += d.UnknownMinutes
+		}
+	}
+}
+
+// observed reports whether a namespace's exporters were scraped for 99% of a Subscription's time.
+func (a *appraisal) observed(s *span, name meter.Name, namespace string) bool {
+	const percent = 100
+	unknown := a.outages[outageKey{meter: name}]
+	if namespace != "" {
+		unknown += a.outages[outageKey{meter: name, namespace: namespace}]
+	}
+	end := a.hours.End
+	if s.Active.Ended() {
+		end = hour.Earlier(end, s.Active.DeactivatedAt)
+	}
+	return unknown*percent <= int(end.Sub(hour.Later(a.hours.First, s.Active.ActivatedAt))/time.Minute)
 }
 
 func (a *appraisal) readPayers(ctx context.Context, snap *store.Snapshot, p bill.Period, now time.Time) error {
@@ -127,7 +183,11 @@ func (a *appraisal) stakes(d *postgres.PricedDoubt) (stakes []Stake) {
 		if i < 0 || first == end || d.Hour.Before(s.FirstWindow) || !d.Hour.Before(s.EndWindow) {
 			return
 		}
-		if stake := a.price(d, namespace, s.custom[i], book.Custom); !stake.IsZero() {
+		stake := a.price(d, namespace, s.custom[i], book.Custom)
+		if stake.Unbounded && d.Cause == series.ExporterDown && a.observed(s, d.Meter, namespace) {
+			return // The namespace does not use the meter.
+		}
+		if !stake.IsZero() {
 			stakes = append(stakes, Stake{Stake: stake, UID: s.UID, VersionID: s.VersionID, Namespace: namespace, Currency: book.Currency})
 		}
 	}

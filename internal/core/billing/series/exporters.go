@@ -18,9 +18,12 @@ const (
 	podLabel      = "pod"
 )
 
+// MaxAbsence is for how long an exporter can be absent before it counts as removed.
+const MaxAbsence = 24 * time.Hour
+
 // The minutes that are read around a window to tell an outage from a new or a removed target.
 const (
-	historyMinutes   = 24 * 60
+	historyMinutes   = int(MaxAbsence / time.Minute)
 	lookaheadMinutes = 3 * 60
 )
 

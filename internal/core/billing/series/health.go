@@ -22,6 +22,14 @@ func (g gap) with(t *timeline, s state) []int {
 	return slices.DeleteFunc(slices.Clone(g.minutes), func(minute int) bool { return t.at(minute) != s })
 }
 
+// removal returns g if its exporter was unlisted, and down for no longer than a removed one may be.
+func (g gap) removal(down int) *gap {
+	if g.wasHealthy && g.ended && down < len(g.minutes) && down <= removalMinutes {
+		return &g
+	}
+	return nil
+}
+
 // gaps returns those that overlap the window, or end with its start.
 func (e *Exporters) gaps(t *timeline) []gap {
 	if !e.has(t, stateDown) && !e.has(t, stateAbsent) {
@@ -62,6 +70,8 @@ type outage struct {
 	minutes  []int // Those that the window reports.
 	from, to int   // The series between these minutes show whose usage it was.
 	observed bool  // The exporter was healthy before or after it.
+
+	absence *gap // Not nil if a new target of the same name may have ended it.
 }
 
 // outage reports the minutes before the window too, if hidden says that their own hour could
@@ -116,7 +126,9 @@ func (e *Exporters) targetOutages(x *exporter) []outage {
 			// While it was absent, it looked removed.
 			_, downWithin := e.split(down)
 			returns := g.ended && g.back <= e.window.Minutes || len(downWithin) > 0
-			outages = append(outages, e.outage(x, g, returns && len(earlier) > 0 && x.at(earlier[len(earlier)-1]) == stateAbsent))
+			o := e.outage(x, g, returns && len(earlier) > 0 && x.at(earlier[len(earlier)-1]) == stateAbsent)
+			o.absence = g.removal(len(down))
+			outages = append(outages, o)
 		}
 	}
 	if len(short) > flappingMinutes {
