@@ -1,5 +1,6 @@
 # A gateway counts tokens by team and model. Each team has a namespace of its name.
 # Export each series at zero first, because a series' first sample is not billed.
+# The start time tells a restart of the gateway from a fault of the monitoring.
 #
 # The gateway's input tokens include the cached ones, which have their own price.
 apiVersion: finops.stakater.com/v1alpha1
@@ -13,6 +14,7 @@ spec:
     type: Counter
     query: gateway_input_tokens_total{job="gateway"}
     subtractQuery: gateway_cached_tokens_total{job="gateway"}
+    startTimeQuery: process_start_time_seconds{job="gateway"}
     namespaceLabel: team
     classLabel: model
     divisor: "1000000"
@@ -28,6 +30,7 @@ spec:
   prometheus:
     type: Counter
     query: gateway_cached_tokens_total{job="gateway"}
+    startTimeQuery: process_start_time_seconds{job="gateway"}
     namespaceLabel: team
     classLabel: model
     divisor: "1000000"
@@ -43,6 +46,7 @@ spec:
   prometheus:
     type: Counter
     query: gateway_output_tokens_total{job="gateway"}
+    startTimeQuery: process_start_time_seconds{job="gateway"}
     namespaceLabel: team
     classLabel: model
     divisor: "1000000"

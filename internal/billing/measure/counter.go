@@ -77,6 +77,10 @@ func (r *counterReader) read(ctx context.Context) error {
 	end := r.window.EvidenceEnd()
 	if expr := r.meter.StartTimes(r.selector); expr != "" {
 		q := prometheus.Query{Expr: expr, Start: r.window.Start, End: end.Add(series.Lead - 1).Truncate(series.Lead), Step: series.Lead, Limit: series.MaxStarts}
+		if r.meter.StartTimeQuery != "" { // Unlike a pod's cgroup, a process can restart several times between two steps.
+			q.Start = q.Start.Add(-series.Lead)
+			q.Step = time.Minute
+		}
 		if err := r.meter.each(ctx, "startTimeQuery", q, r.AddStart); err != nil {
 			return err
 		}

@@ -63,7 +63,7 @@ func TestOutages(t *testing.T) {
 	always := stretch{-120, 120, 1}
 	failing := []stretch{{-120, 10, 1}, {11, 50, 0}, {51, 120, 1}}
 	interrupted := []stretch{{-120, 10, 1}, {51, 120, 1}}
-	for _, job := range []string{"steady", "shards", "spot", "away", "idle", "dead", "set", "ha"} {
+	for _, job := range []string{"steady", "shards", "spot", "away", "idle", "dead", "set", "ha", "reused", "unlisted"} {
 		m.Load(t, m.series("up instance=ok job="+job, always), m.series(job+" instance=ok namespace=other job="+job, always))
 	}
 	m.Load(t,
@@ -75,6 +75,13 @@ func TestOutages(t *testing.T) {
 		m.series("spot job=spot instance=b namespace=shop", stretch{-120, 50, 1}),
 		m.series("up job=away instance=c", stretch{-120, -70, 1}, stretch{11, 120, 1}),
 		m.series("away job=away instance=c namespace=shop", stretch{-120, -70, 1}),
+		m.series("up job=reused instance=k", stretch{-120, -70, 1}, stretch{-69, -62, 0}, stretch{11, 120, 1}),
+		m.series("reused job=reused instance=k namespace=shop pod=old", stretch{-120, -70, 1}),
+		m.series("reused job=reused instance=k namespace=shop pod=new", stretch{12, 120, 1}),
+		m.series("reused job=reused instance=k id=/", stretch{-120, -70, 1}, stretch{11, 120, 1}),
+		m.series("up job=unlisted instance=l", stretch{-120, -70, 1}, stretch{11, 120, 1}),
+		m.series("unlisted job=unlisted instance=l namespace=shop pod=old", stretch{-120, -70, 1}),
+		m.series("unlisted job=unlisted instance=l namespace=lab pod=db", stretch{-120, -70, 1}, stretch{11, 120, 1}),
 		m.series("up job=idle instance=d", failing...),
 		m.series("up job=dead instance=e", stretch{-120, 120, 0}),
 		m.series("up job=set instance=10.0.0.1:80 pod=set-0", stretch{-120, 10, 1}),
@@ -106,6 +113,8 @@ func TestOutages(t *testing.T) {
 		"RecordingRule":      {query: "recorded", health: `up{job="shards"} == 1`, want: "all:40"},
 		"RemovedNode":        {query: "spot", health: `up{job="spot"} == 1`},
 		"BackAfterHours":     {query: "away", health: `up{job="away"} == 1`, want: "shop:80"},
+		"NewNodeWithOldName": {query: "reused", health: `up{job="reused"} == 1`},
+		"OnePodContinues":    {query: "unlisted", health: `up{job="unlisted"} == 1`, want: "lab:80 shop:80"},
 		"TargetWithoutUsage": {query: "idle", health: `up{job="idle"} == 1`},
 		"NeverHealthy":       {query: "dead", health: `up{job="dead"} == 1`, want: "all:60"},
 		"PodWithNewAddress":  {query: "set", health: `up{job="set"} == 1`, want: "shop:20"},
@@ -134,5 +143,24 @@ func TestOutages(t *testing.T) {
 				t.Errorf("got %d queries, want %d", m.queries, tc.queries)
 			}
 		})
+	}
+}
+
+// The process restarts every three minutes, and counts 30 each time.
+func TestCrashLoopWithStartTimes(t *testing.T) {
+	m := startMonitored(t)
+	counter := m.series("crashing_total namespace=shop")
+	starts := m.series("crashing_start namespace=shop")
+	for minute := -90; minute < 90; minute += 3 {
+		started := m.at(minute)
+		counter.Samples = append(counter.Samples, promtest.Linear(started.Add(time.Second), m.at(minute+3), time.Minute, 10, 10)...)
+		starts.Samples = append(starts.Samples, promtest.Constant(started.Add(time.Second), m.at(minute+3), time.Minute, float64(started.Unix()))...)
+	}
+	m.Load(t, counter, starts)
+	definition := &series.Definition{Kind: meter.Counter, Query: "crashing_total", StartTimeQuery: "crashing_start"}
+	measured := measure.Meter{Definition: definition, Source: m, Timeout: time.Minute}
+	summary, err := measured.Usage(t.Context(), series.Elapsed(m.start, m.at(90)), nil, func(*series.Row) error { return nil })
+	if err != nil || summary.Total.String() != "600" || len(summary.Doubts) > 0 {
+		t.Errorf("got %s, the doubts %+v and error %v, want 600", summary.Total, summary.Doubts, err)
 	}
 }

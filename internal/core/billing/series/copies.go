@@ -19,6 +19,7 @@ type profile struct {
 	busy    int     // The number of minutes with an increase.
 
 	sampled [charge.MinutesPerHour]bool
+	times   [charge.MinutesPerHour]int64   // Of the last sample of each sampled minute.
 	levels  [charge.MinutesPerHour]float64 // After the last sample of each sampled minute.
 }
 
@@ -54,7 +55,7 @@ func (c *Counters) mergeInto(others []*profile, p *profile) bool {
 	const minBusyMinutes = 10
 	reported := false
 	for _, other := range others {
-		if !p.follows(other) {
+		if !p.follows(other) || p.isBeside(other) {
 			continue
 		}
 		if !p.counter.hashes.isOtherTarget(other.counter.hashes) {
@@ -153,6 +154,30 @@ func (p *profile) follows(other *profile) bool {
 		return missed <= 3*(shared-missed) // One copy can be faulty for much of the hour.
 	}
 	return missed*minutesPerMiss <= shared && (min(p.busy, other.busy) >= minBusyMinutes || level > manySteps*step)
+}
+
+// isBeside reports whether two counters that differ only in a replica label come from one scrape
+// and have different values. The label then names a replica of the application, as with Ray Serve:
+// replicas of Prometheus scrape at different times.
+func (p *profile) isBeside(other *profile) bool {
+	if p.counter.hashes.unreplicated != other.counter.hashes.unreplicated {
+		return false
+	}
+	shared := 0
+	different := 0
+	for minute, at := range p.times {
+		if !p.sampled[minute] || !other.sampled[minute] {
+			continue
+		}
+		if at != other.times[minute] {
+			return false
+		}
+		shared++
+		if p.levels[minute] != other.levels[minute] {
+			different++
+		}
+	}
+	return 2*different > shared
 }
 
 // passes reports whether the counter has a level within a minute of the given one.

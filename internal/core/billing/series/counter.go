@@ -31,6 +31,7 @@ type Counters struct {
 	table
 	startTimes
 
+	window            Window
 	cAdvisor          bool
 	ignored, distinct []string
 
@@ -39,6 +40,7 @@ type Counters struct {
 	read, holders int
 	tenures       tenures
 	leftOut       map[share]decimal.Decimal // What is uncounted or at stake.
+	bursts        bursts
 	scratch       struct {
 		labels        Labels
 		samples, kept []Sample
@@ -63,6 +65,7 @@ type counter struct {
 	merged                         *mergedCopies // Nil unless it includes undeclared copies.
 
 	anchored  bool // The counter's value at the start of the hour is known.
+	outlasts  bool // It has a sample after the hour.
 	returned  bool // That value is from before the lead.
 	irregular bool // It has a fall or an outlier, which earlier samples can explain.
 	carried   bool // It only holds an increase that the previous hour missed; see Carry.
@@ -78,8 +81,9 @@ type part struct {
 // NewCounters returns an empty hour. s is the parsed query of d.
 func NewCounters(d *Definition, s Selector, w Window, spool Spool) *Counters {
 	return &Counters{
-		table: newTable(d, w, spool), cAdvisor: s.cAdvisor(), ignored: slices.Concat(replicaLabels, d.IgnoreLabels),
+		table: newTable(d, w, spool), window: w, cAdvisor: s.cAdvisor(), ignored: slices.Concat(replicaLabels, d.IgnoreLabels),
 		distinct: d.DistinctLabels, byID: map[digest]*counter{}, tenures: tenures{}, leftOut: map[share]decimal.Decimal{},
+		bursts: bursts{dropped: map[share]Finding{}, billed: map[string]decimal.Decimal{}},
 	}
 }
 
@@ -111,6 +115,7 @@ func (c *Counters) Add(s *Series) error {
 	}
 	last := beforeEnd[len(beforeEnd)-1]
 	one.last = max(one.last, last.At)
+	one.outlasts = one.outlasts || len(beforeEnd) < len(s.Samples)
 	one.lastValue = max(one.lastValue, last.Value.Float64())
 
 	// A sample before the hour gives the starting value only if it is at least maxSkew into the
@@ -219,7 +224,16 @@ func (c *Counters) Rows(yield func(*Row) error) (Summary, error) {
 	if err := c.mergeUndeclaredCopies(); err != nil {
 		return Summary{}, err
 	}
-	return rows(&c.table, c.all, func(one *counter) *Key { return one.key }, c.addTo, yield)
+	summary, err := rows(&c.table, c.all, func(one *counter) *Key { return one.key }, c.addTo, func(row *Row) error {
+		c.bursts.billed[row.Namespace] = c.bursts.billed[row.Namespace].Add(row.Total)
+		return yield(row)
+	})
+	if err != nil {
+		return Summary{}, err
+	}
+	c.bursts.addTo(c.doubts)
+	summary.Doubts = c.doubts.sorted()
+	return summary, nil
 }
 
 func (c *Counters) addTo(one *counter, row *Row) error {
@@ -240,6 +254,7 @@ func (c *Counters) addTo(one *counter, row *Row) error {
 		w.reportCopies()
 	}
 	c.summary.Uncounted.Add(Finding{w.uncounted, 1, *one.key})
+	c.bursts.add(Finding{w.dropped, 1, *one.key})
 	leftOut := w.uncounted
 	for _, d := range w.doubts {
 		d.Namespace = one.key.Namespace
@@ -271,6 +286,9 @@ func (c *Counters) walk(one *counter, p *profile) (walk, error) {
 		s.run()
 		c.scratch.kept = s.kept
 		w.uncounted = w.uncounted.Add(s.uncounted)
+		if i == 0 || s.dropped.Cmp(w.dropped) < 0 { // Another copy can confirm or refute it.
+			w.dropped = s.dropped
+		}
 		if s.doubt.Cause != "" {
 			w.doubts = append(w.doubts, s.doubt)
 		}

@@ -9,6 +9,7 @@ import (
 // one counter with whichever pod uses it, so a series' gap can hold the tenure of another.
 type tenure struct {
 	holder      *counter // Nil if it has no samples around the hour.
+	user        uint64   // See [labelHashes].
 	first, last Sample
 }
 
@@ -27,16 +28,38 @@ func (all tenures) add(one *counter, samples []Sample, before int64) {
 			continue
 		}
 		if last.At < before {
-			all[one.hashes.device] = append(all[one.hashes.device], tenure{holder: one, first: samples[first], last: last})
+			all[one.hashes.device] = append(all[one.hashes.device], tenure{holder: one, user: one.hashes.user, first: samples[first], last: last})
 		}
 		first = i + 1
 	}
 }
 
+// sort also removes the exporters that have several counters at once, which a device has not.
 func (all tenures) sort() {
-	for _, list := range all {
+	for device, list := range all {
 		slices.SortStableFunc(list, func(a, b tenure) int { return cmp.Compare(a.first.At, b.first.At) })
+		longest := list[0]
+		for _, t := range list[1:] {
+			if t.isBeside(longest) {
+				delete(all, device)
+				break
+			}
+			if t.last.At > longest.last.At {
+				longest = t
+			}
+		}
 	}
+}
+
+// isBeside reports whether a tenure overlaps an earlier one in time, but not in its values.
+func (t tenure) isBeside(earlier tenure) bool {
+	if t.holder == earlier.holder || min(t.last.At, earlier.last.At)-t.first.At <= maxSkew {
+		return false
+	}
+	below := func(a, b tenure) bool {
+		return a.first.Value.Cmp(b.first.Value) < 0 && a.last.Value.Cmp(b.first.Value) < 0 && a.last.Value.Cmp(b.last.Value) < 0
+	}
+	return below(t, earlier) || below(earlier, t)
 }
 
 // lent reports whether another workload held a counter's device between two of its samples, with
@@ -51,7 +74,7 @@ func (all tenures) lent(one *counter, from, to Sample) bool {
 		within := t.first.Value.Cmp(from.Value) >= 0 && t.last.Value.Cmp(from.Value) > 0 && t.last.Value.Cmp(to.Value) <= 0
 		// Series that return from an outage together were exported side by side.
 		beside := t.holder != nil && t.holder.returned && t.holder.resumed == to.At
-		if t.holder != one && t.last.At < to.At && within && !beside {
+		if t.user != one.hashes.user && t.last.At < to.At && within && !beside {
 			return true
 		}
 	}
@@ -103,10 +126,10 @@ func (c *Counters) AddHolder(s *Series) error {
 	if c.holders > MaxRead {
 		return errTooManySeries
 	}
-	device := c.hashesOf(labels).device
+	hashes := c.hashesOf(labels)
 	for i, sample := range s.Samples {
 		if i == 0 || !sample.Value.Equal(s.Samples[i-1].Value) {
-			c.tenures[device] = append(c.tenures[device], tenure{holder: holder, first: sample, last: sample})
+			c.tenures[hashes.device] = append(c.tenures[hashes.device], tenure{holder: holder, user: hashes.user, first: sample, last: sample})
 		}
 	}
 	return nil

@@ -16,6 +16,7 @@ const (
 	InvalidSeries Cause = "invalid"        // A value or label cannot be billed.
 	Unconfirmed   Cause = "unconfirmed"    // The samples that confirm a fall or a jump are still to come.
 	RepeatedFalls Cause = "repeated_falls" // Several processes may answer for one series.
+	Ambiguous     Cause = "ambiguous"      // A burst next to the end or restart of a counter looks like a spike or a dip.
 	SuspectedCopy Cause = "copies"         // Series that look like copies were counted once.
 	ExporterDown  Cause = "exporter_down"  // An exporter was not scraped.
 )

@@ -93,6 +93,13 @@ func TestLowestReading(t *testing.T) {
 		workers = workers.with(minute, float64(1+(minute+130)*3%4)*1e6+float64(minute)*15)
 	}
 	device := steady("", 1e6, 10)
+	idle := steady(web, 0, 0)
+	crashing := idle
+	uneven := old
+	for minute := -130; minute < 130; minute++ {
+		crashing = crashing.with(minute, float64((minute+300)%3+1)*10)
+		uneven = uneven.with(minute, old.values[minute]+float64(1+(minute+130)%2))
+	}
 
 	cases := map[string]struct {
 		lines      []line
@@ -113,11 +120,11 @@ func TestLowestReading(t *testing.T) {
 		"ZerosForHours":        {lines: []line{old.rising(-100, 10, 0, 0)}, starts: oldStart, want: "a=4800"},
 		"Spike":                {lines: []line{old.with(20, 1.73e9)}, want: "a=1800"},
 		"SpikeOfThreeSamples":  {lines: []line{old.rising(20, 23, 1.73e9, 0)}, want: "a=1800"},
-		"SpikeThenZero":        {lines: []line{old.with(20, 1.73e9).with(21, 0)}, want: "a=1800 uncounted=1728703429.5"},
+		"SpikeThenZero":        {lines: []line{old.with(20, 1.73e9).with(21, 0)}, want: "a=1800"},
 		"SpikeEndsHour":        {lines: []line{old.with(59, 1.73e9)}, want: "a=1770"},
 		"SpikeBeforeHour":      {lines: []line{old.with(-1, 1.73e9)}, want: "a=1830"},
-		"SpikeAwaitsEvidence":  {lines: []line{old.with(59, 1.73e9)}, now: time.Second, want: "a=1770 a:unconfirmed=0+1m"},
-		"SpikeEndsSeries":      {lines: []line{old.with(20, old.values[19]+1e6).without(21, 130)}, want: "a=600 uncounted=1000000"},
+		"SpikeAwaitsEvidence":  {lines: []line{old.with(59, 1.73e9)}, now: time.Second, want: "a=1770 a:unconfirmed=1728702259.5+1m"},
+		"SpikeEndsSeries":      {lines: []line{old.with(20, old.values[19]+1e6).without(21, 130)}, want: "a=600 uncounted=1000000 a:ambiguous=1000000+0m"},
 		"Burst":                {lines: []line{old.rising(20, 130, old.values[20]+1e7, 30)}, want: "a=10001800"},
 		"BurstEndsHour":        {lines: []line{old.rising(59, 130, old.values[59]+1e7, 30)}, want: "a=10001800"},
 		"Reset":                {lines: []line{old.rising(20, 130, 10, 30)}, want: "a=1780"},
@@ -129,10 +136,22 @@ func TestLowestReading(t *testing.T) {
 		"Workers":              {lines: []line{workers}, want: "a=900 a:repeated_falls=2700+0m"},
 		"OtherNamespaceIsFine": {lines: []line{workers, steady("namespace=b", 500, 1)}, want: "a=900 b=60 a:repeated_falls=2700+0m"},
 
-		"ReplicaEndsWithZero": {lines: []line{labelled("prometheus_replica=0").with(20, 0).without(21, 130), labelled("prometheus_replica=1")}, want: "a=1800 uncounted=1296570.5"},
-		"UndeclaredReplica":   {lines: []line{labelled("replica=0"), labelled("replica=1")}, want: "a=1800 uncounted=1800"},
-		"SecondCluster":       {lines: []line{labelled("cluster=x"), labelled("cluster=y")}, want: "a=1800 a:copies=1800+0m"},
-		"ExportedJob":         {lines: []line{old, labelled("exported_job=x")}, want: "a=1800 a:copies=1800+0m"},
+		"OnlyRequestEndsSeries": {lines: []line{idle.rising(12, 14, 20000, 0).without(14, 130)}, want: "a=20000"},
+		"OnlyRequestThenRestart": {
+			lines: []line{idle.rising(20, 22, 50000, 0)}, starts: []string{web + " 0s:@-720h 22m30s:@22m"}, want: "a=50000",
+		},
+		"RestartBetweenBursts": {lines: []line{idle.rising(10, 40, 50000, 0).rising(40, 130, 200, 0)}, want: "a=50000 uncounted=200"},
+		"BurstAboveOldLevel":   {lines: []line{steady(web, 3000, 0).rising(10, 40, 0, 0).rising(40, 130, 5000, 0)}, want: "a=2000 uncounted=3000 a:ambiguous=3000+0m"},
+		"SmallBurstEndsSeries": {
+			lines: []line{steady(web, 5.5, 0).with(20, 6).without(21, 130), {"namespace=a,pod=db", old.values}}, want: "a=1800 uncounted=0.5",
+		},
+		"CrashLoop": {lines: []line{crashing}, want: "a:repeated_falls=600+0m"},
+
+		"ReplicasOfApplication": {lines: []line{labelled("replica=0"), {web + ",replica=1", uneven.values}}, want: "a=3600"},
+		"ReplicaEndsWithZero":   {lines: []line{labelled("prometheus_replica=0").with(20, 0).without(21, 130), labelled("prometheus_replica=1")}, want: "a=1800 uncounted=1296570.5"},
+		"UndeclaredReplica":     {lines: []line{labelled("replica=0"), labelled("replica=1")}, want: "a=1800 uncounted=1800"},
+		"SecondCluster":         {lines: []line{labelled("cluster=x"), labelled("cluster=y")}, want: "a=1800 a:copies=1800+0m"},
+		"ExportedJob":           {lines: []line{old, labelled("exported_job=x")}, want: "a=1800 a:copies=1800+0m"},
 		"BrieflyBusyCopies": {
 			lines: []line{
 				steady(web+",service=x", 0, 0).rising(10, 15, 3000, 3000).rising(15, 130, 15000, 0),
@@ -165,6 +184,20 @@ func TestLowestReading(t *testing.T) {
 		"OutageOfAllTenants": {
 			lines: []line{steady(gpu+",namespace=a", 2000, 10).without(-20, 10), steady(gpu+",namespace=b", 2100, 10).without(-20, 10)},
 			want:  "a=800 b=800",
+		},
+		"IdleTeamsExpire": {
+			lines: []line{
+				steady(gpu+",team=x", 1000, 0).without(10, 40).rising(40, 130, 6000, 0),
+				steady(gpu+",team=y", 2000, 0).without(-130, 130).with(20, 2000).rising(21, 25, 2500, 0),
+			},
+			definition: series.Definition{NamespaceLabel: "team"}, want: "x=5000 y=500 uncounted=2000",
+		},
+		"IdleNamespacesExpire": {
+			lines: []line{
+				steady(gpu+",namespace=a", 1000, 0).without(10, 40).rising(40, 130, 6000, 0),
+				steady(gpu+",namespace=b", 2000, 0).without(5, 130).rising(20, 25, 2500, 0),
+			},
+			want: "a=5000 b=500",
 		},
 		"NamespaceLabel": {
 			lines: []line{labelled("team=x"), steady(web+",team=y", 500, 1)}, definition: series.Definition{NamespaceLabel: "team"}, want: "x=1800 y=60",
@@ -234,6 +267,38 @@ func TestSubtraction(t *testing.T) {
 			summary, err := input.RowsLess(cached, collect(&rows))
 			if got := strings.Join(rows, "|"); err != nil || got != tc.want || summary.Rows != int64(len(rows)) {
 				t.Errorf("got %q, %d rows and error %v, want %q", got, summary.Rows, err, tc.want)
+			}
+		})
+	}
+}
+
+func TestSubtractionAwaitsLateSamples(t *testing.T) {
+	const input = "namespace=a,instance=x -1s:0 1m:100 59m:200"
+	cases := map[string]struct {
+		cached string
+		after  time.Duration
+		want   string
+	}{
+		"Complete":    {"namespace=a,instance=x -1s:0 1m:40 59m:80", time.Second, "a=120"},
+		"Lagging":     {"namespace=a,instance=x -1s:0 1m:40", time.Second, "a=160 a:unconfirmed=0+0m"},
+		"Continues":   {"namespace=a,instance=x -1s:0 1m:40 61m:80", time.Hour, "a=160"},
+		"Ended":       {"namespace=a,instance=x -1s:0 1m:40", 3 * time.Hour, "a=160"},
+		"OtherTarget": {"namespace=a,instance=y -1s:0 1m:40", time.Second, "a=160"},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			d := series.Definition{Query: "x"}
+			w := wholeHour(0)
+			w.Now = w.End().Add(tc.after)
+			all, err := read(t, d, w, parse(t, input), nil)
+			must(t, err)
+			cached, err := read(t, d, w, parse(t, tc.cached), nil)
+			must(t, err)
+			totals := map[string]decimal.Decimal{}
+			summary, err := all.RowsLess(cached, byNamespace(totals))
+			must(t, err)
+			if got := describe(totals, summary); got != tc.want {
+				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})
 	}

@@ -114,6 +114,9 @@ type labelHashes struct {
 
 	// device is equal if they differ only in the workload. It is zero without an instance.
 	device uint64
+
+	// user is equal if they have the same namespace and pod. The teams of a gateway do.
+	user uint64
 }
 
 // isOtherTarget reports whether one job scrapes two counters from different addresses.
@@ -127,6 +130,9 @@ func (c *Counters) hashesOf(identifying Labels) labelHashes {
 		hash := maphash.Comparable(seeds[0], l)
 		if k.instance != 0 && !c.namesWorkload(l.Name) {
 			k.device += hash
+		}
+		if slices.Contains(workloadLabels, strings.TrimPrefix(l.Name, "exported_")) {
+			k.user += hash
 		}
 		if !c.separates(l.Name) && strings.Contains(l.Name, "replica") {
 			continue

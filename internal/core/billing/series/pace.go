@@ -32,10 +32,11 @@ func (p pace) jumps(from, to Sample) bool {
 }
 
 // absurd reports whether a step doubles the value, and is a jump even at a hundred times the pace.
+// An idle counter has no pace to compare with.
 func (p pace) absurd(from, to Sample) bool {
 	const hundredth = 10_000 // In micros.
 	part := to.Value.Sub(from.Value).Mul(decimal.FromMicros(hundredth))
-	return p.known && doubles(from, to) && !p.allows(part, to.At-from.At)
+	return p.rate > 0 && doubles(from, to) && !p.allows(part, to.At-from.At)
 }
 
 // reaches reports whether a counter that restarted after top can have the value of s.

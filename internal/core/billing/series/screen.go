@@ -25,7 +25,8 @@ type screen struct {
 	resets  int            // Since the start of the lead.
 
 	uncounted decimal.Decimal
-	doubt     Doubt // Without a Cause if there is none.
+	dropped   decimal.Decimal // The part of uncounted that real usage explains as well as a fault does.
+	doubt     Doubt           // Without a Cause if there is none.
 }
 
 func (s *screen) run() {
@@ -134,7 +135,8 @@ func (s *screen) spikeAbove(low Sample) (int, bool) {
 		return first, true
 	}
 	billedBefore := spike.At < s.start && low.At >= s.start
-	return first, !billedBefore && !s.pace.reaches(s.top(), low)
+	restarted := base.Value.Sign() == 0 && s.pace.jumps(base, low) // Both values are bursts from zero.
+	return first, !billedBefore && !restarted && !s.pace.reaches(s.top(), low)
 }
 
 // takeBack removes the kept samples from first on, because samples[i] is below them. It reports
@@ -142,13 +144,35 @@ func (s *screen) spikeAbove(low Sample) (int, bool) {
 func (s *screen) takeBack(first, i int) {
 	top := s.top()
 	low := s.samples[i]
-	rise := top.Value.Sub(s.kept[first-1].Value)
-	mayBeReal := s.pace.reaches(top, low) || low.Value.Cmp(s.kept[first-1].Value) < 0 || low.At-s.kept[first].At > trailMillis
-	if end, returns := s.endOfDip(i); returns {
-		mayBeReal = s.samples[end].At >= s.end
+	base := s.kept[first-1]
+	rise := top.Value.Sub(base.Value)
+	end, returns := s.endOfDip(i)
+	switch {
+	case returns:
+		s.report(s.kept[first].At, rise, s.samples[end].At >= s.end)
+	case s.resumes(base, i):
+	case base.Value.Sign() > 0 && low.Value.Cmp(base.Value) > 0 && !s.pace.jumps(base, low) && low.At-s.kept[first].At <= trailMillis:
+		s.report(s.kept[first].At, rise, s.pace.reaches(top, low)) // It continues from base.
+	case s.pace.reaches(top, low) || low.Value.Cmp(base.Value) < 0 || low.At-s.kept[first].At > trailMillis:
+		s.drop(s.kept[first].At, rise)
 	}
-	s.report(s.kept[first].At, rise, mayBeReal)
 	s.kept = s.kept[:first]
+}
+
+// resumes reports whether the series leaps from samples[i] back to its course from base.
+func (s *screen) resumes(base Sample, i int) bool {
+	low := s.samples[i]
+	return low.Value.Cmp(base.Value) < 0 && slices.ContainsFunc(between(s.samples, low.At, low.At+trailMillis), func(back Sample) bool {
+		return back.Value.Cmp(base.Value) >= 0 && s.pace.jumps(low, back) && !s.pace.jumps(base, back)
+	})
+}
+
+// drop reports an amount that a burst and a restart would explain.
+func (s *screen) drop(at int64, amount decimal.Decimal) {
+	if s.inHour(at) {
+		s.uncounted = s.uncounted.Add(amount)
+		s.dropped = s.dropped.Add(amount)
+	}
 }
 
 // takesBackTop reports whether low undoes no more than the last step, soon after it.
@@ -210,9 +234,13 @@ func (s *screen) skipDip(first, end int, mayBeReset bool) {
 	low := s.samples[first]
 	back := s.samples[end]
 	long := back.At-low.At > trailMillis
-	evident := !long && s.pace.jumps(s.samples[end-1], back) && !s.pace.jumps(top, back)
-	if mayBeReset && !evident {
-		s.report(back.At, top.Value, true)
+	continues := s.pace.jumps(s.samples[end-1], back) && !s.pace.jumps(top, back)
+	switch {
+	case !mayBeReset:
+	case !continues && atMostHalf(low.Value, top.Value):
+		s.drop(back.At, top.Value)
+	default:
+		s.report(back.At, top.Value, long || !continues)
 	}
 	if long {
 		s.reportRises(s.samples[first:end])
@@ -230,12 +258,13 @@ func (s *screen) dropUnconfirmedJump() {
 		jump := s.kept[i]
 		if s.inHour(jump.At) && s.recent(jump.At) && s.pace.jumps(s.kept[i-1], jump) {
 			s.leaveUnconfirmed(jump)
+			s.doubt.AtStake = jump.Value.Sub(s.kept[i-1].Value)
 			s.kept = s.kept[:i]
 			return
 		}
 	}
 	if first, found := s.finalJump(); found {
-		s.report(s.kept[first].At, s.top().Value.Sub(s.kept[first-1].Value), true)
+		s.drop(s.kept[first].At, s.top().Value.Sub(s.kept[first-1].Value))
 		s.kept = s.kept[:first]
 	}
 }

@@ -1,8 +1,10 @@
 package series
 
 import (
+	"fmt"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
@@ -15,6 +17,7 @@ func (k Key) share() share { return share{namespace: k.Namespace, class: k.Class
 // RowsLess is like [Counters.Rows], but subtracts the increases of other within each namespace
 // and class, down to zero. It holds the rows of one namespace in memory.
 func (c *Counters) RowsLess(other *Counters, yield func(*Row) error) (Summary, error) {
+	c.awaitLagging(other)
 	var subtracted Summary
 	var otherErr error
 	next, stop := iter.Pull(func(send func(Row) bool) {
@@ -50,6 +53,34 @@ func (c *Counters) RowsLess(other *Counters, yield func(*Row) error) (Summary, e
 	}
 	summary.Doubts = c.doubts.sorted()
 	return summary, nil
+}
+
+// maxLag is for how long after an hour the samples of a subtracted counter are awaited.
+const maxLag = 3 * time.Hour
+
+// awaitLagging raises a doubt if a counter of other ends before one of the same workload and
+// target. Remote write sends each series on its own, and a late sample of other would lower a final hour.
+func (c *Counters) awaitLagging(other *Counters) {
+	if c.window.Now.IsZero() || c.window.Now.Sub(c.window.End()) >= maxLag {
+		return
+	}
+	type source struct {
+		key      Key
+		instance uint64
+	}
+	scraped := map[source]int64{}
+	for _, one := range c.all {
+		from := source{key: *one.key, instance: one.hashes.instance}
+		scraped[from] = max(scraped[from], one.last)
+	}
+	for _, one := range other.all {
+		if !one.outlasts && one.last < scraped[source{key: *one.key, instance: one.hashes.instance}] {
+			c.doubts.add(Doubt{
+				Namespace: one.key.Namespace, Class: one.key.Class, Cause: Unconfirmed,
+				Detail: fmt.Sprintf("a series of %.200q in subtractQuery lacks its last samples", one.key),
+			})
+		}
+	}
 }
 
 // A subtraction joins two streams of rows by namespace.

@@ -40,6 +40,7 @@ func (s *screen) keepHighestTrack() {
 	}
 	s.kept = append(s.kept, tracks[0]...)
 	s.uncounted = decimal.Decimal{}
+	s.dropped = decimal.Decimal{}
 	s.doubt = Doubt{Cause: RepeatedFalls, Detail: "falls repeatedly; give each process its own series, and let only one scraper write it"}
 	for n, track := range tracks {
 		for i := 1; i < len(track); i++ {
@@ -52,6 +53,22 @@ func (s *screen) keepHighestTrack() {
 			}
 		}
 	}
+	if runs := s.endedRuns(); runs.Cmp(s.doubt.AtStake) > 0 {
+		s.doubt.AtStake = runs
+		s.doubt.Detail = "falls repeatedly; set startTimeQuery if its process restarts, or else give each process its own series"
+	}
+}
+
+// endedRuns returns what the series has counted before its falls in the hour, if these are the
+// restarts of a crash loop. Tracks do not show that usage, because each run repeats the same values.
+func (s *screen) endedRuns() (sum decimal.Decimal) {
+	samples := s.sinceLead()
+	for i, low := range samples {
+		if s.inHour(low.At) && fallsAt(samples, i) && !fallsAt(samples, i-1) && atMostHalf(low.Value, samples[i-1].Value) {
+			sum = sum.Add(samples[i-1].Value)
+		}
+	}
+	return sum
 }
 
 // tracksOf splits samples into the fewest rising sequences, the highest first.

@@ -35,6 +35,7 @@ type walk struct {
 
 	minutes   [charge.MinutesPerHour]decimal.Decimal
 	uncounted decimal.Decimal
+	dropped   decimal.Decimal // See [screen].
 	doubts    []Doubt
 }
 
@@ -53,6 +54,7 @@ func (w *walk) run(samples []copySample) {
 		if w.profile != nil && s.At >= w.start {
 			minute := (s.At - w.start) / minuteMillis
 			w.profile.sampled[minute] = true
+			w.profile.times[minute] = s.At
 			w.profile.levels[minute] = w.level.Float64()
 		}
 	}
