@@ -67,6 +67,9 @@ func (d *draft) checkCompleteness(ctx context.Context, snap *store.Snapshot, unb
 	if err := d.checkStakes(ctx, snap); err != nil {
 		return err
 	}
+	if err := d.checkUncounted(ctx, snap); err != nil {
+		return err
+	}
 	return d.checkMismeasured(ctx, snap)
 }
 

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -24,6 +26,10 @@ import (
 // ReasonUsageDoubtful is a warning: usage of a custom meter may be missing, but no more than 1%
 // of an account's month.
 const ReasonUsageDoubtful = "UsageDoubtful"
+
+// ReasonUsageUncounted is a warning: the counters of a custom meter have increases that their
+// samples do not prove, and that are not billed.
+const ReasonUsageUncounted = "UsageUncounted"
 
 // A payee identifies a statement.
 type payee struct {
@@ -120,6 +126,28 @@ func (d *draft) sumStakes(ctx context.Context, snap *store.Snapshot) (map[stakeK
 		}
 		return nil
 	})
+}
+
+type uncountedUsage struct {
+	Meter, Unit, Quantity string
+	Hours                 int
+	First                 time.Time
+}
+
+// checkUncounted only warns, because the quantity is an upper bound that can be a counter's whole value.
+func (d *draft) checkUncounted(ctx context.Context, snap *store.Snapshot) error {
+	all, err := query[uncountedUsage](ctx, snap, "uncounted usage", sqlFile("uncounted_usage"), pgx.NamedArgs{"first": d.Month.Start(), "end": d.Month.End()})
+	if err != nil {
+		return err
+	}
+	for _, u := range all {
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: ReasonUsageUncounted, Subject: u.Meter,
+			Message: fmt.Sprintf("Up to %s %s of meter %s are not billed, because the samples do not prove them (hours: %d, from %s). meter try names a series.",
+				u.Quantity, u.Unit, u.Meter, u.Hours, u.First.UTC().Format(time.RFC3339)),
+		})
+	}
+	return nil
 }
 
 // chargedByPayee returns the month's own charges. Like a stake, they precede discounts and credits.

@@ -107,6 +107,21 @@ func TestOrdinaryChurnClosesUnattended(t *testing.T) {
 	}
 }
 
+// Two hours of January have 90 sixtieths each, and one of February has more.
+func TestCloseWarnsAboutUncountedUsage(t *testing.T) {
+	f := newDoubtFixture(t)
+	f.Exec(`UPDATE custom_meter_hours SET uncounted = 90 WHERE hour IN ('2027-01-09Z', '2027-01-31T23:00Z');
+		INSERT INTO custom_meter_hours (cluster_id, meter, hour, updated_at, meter_version_id, state, uncounted)
+		SELECT cluster_id, meter, '2027-02-01Z', updated_at, meter_version_id, 'final', 1000 FROM custom_meter_hours LIMIT 1`)
+	var got []string
+	for _, w := range f.close(closeRequest("2027-01")).Warnings {
+		if w.Reason == statements.ReasonUsageUncounted {
+			got = append(got, w.Message)
+		}
+	}
+	f.want(got, "Up to 3 CoreHours of meter cpu are not billed, because the samples do not prove them (hours: 2, from 2027-01-09T00:00:00Z). meter try names a series.")
+}
+
 // The namespaces a and system have a doubt in the first hour, and b is held in the second.
 func TestReportsOfDoubts(t *testing.T) {
 	f := newDoubtFixture(t)
