@@ -23,7 +23,7 @@ func cleanCases() []testCase {
 	byClass := requestMeter
 	byClass.ClassLabel = "model"
 	var classes []promtest.Series
-	for _, class := range []string{`a,"b"`, `\N`, "a/*", "<b>", "日本語", strings.Repeat("x", 128)} {
+	for _, class := range []string{`a,"b"`, `\N`, "a/*", "<b>", "größe-€", strings.Repeat("x", 128)} {
 		classes = append(classes, requests(always(steady), "model", class))
 	}
 	return []testCase{

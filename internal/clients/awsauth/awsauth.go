@@ -82,7 +82,7 @@ func (c *Chain) Sign(ctx context.Context, r *http.Request, body, service string)
 		return err
 	}
 	sum := sha256.Sum256([]byte(body))
-	if err := v4.NewSigner().SignHTTP(ctx, current, r, hex.EncodeToString(sum[:]), service, c.region, time.Now()); err != nil {
+	if err := v4.NewSigner().SignHTTP(ctx, current, r, hex.EncodeToString(sum[:]), service, c.region, time.Now()); err != nil { //nolint:forbidigo // AWS compares with its own clock, so the billing offset must not apply.
 		return fmt.Errorf("cannot sign the request: %w", err)
 	}
 	return nil

@@ -16,8 +16,8 @@ import (
 // The credentials that every source issues.
 const (
 	AccessKeyID     = "ASIATESTKEY"
-	SecretAccessKey = "hunter2-secret"  //nolint:gosec // Valid only for Verify.
-	SessionToken    = "hunter2-session" //nolint:gosec // Valid only for Verify.
+	SecretAccessKey = "hunter2-secret"
+	SessionToken    = "hunter2-session"
 )
 
 // identity is the content of the pod's token file.
