@@ -41,6 +41,8 @@ func TestTryNamesWhatTheSetupLacks(t *testing.T) {
 	}{
 		"Complete":          {series.Definition{Query: "requests"}, nil},
 		"Misspelt":          {series.Definition{Query: "request"}, []string{"returns no series", "no metric request, which query needs; check its spelling"}},
+		"WrongJob":          {series.Definition{Query: `requests{job="kube-state-metrics"}`}, []string{"returns no series", `no target of the selected job, only "ksm"`}},
+		"IdleJob":           {series.Definition{Query: `requests{job="tenant"}`}, []string{"unless nothing was in use"}},
 		"EmptyAtNight":      {series.Definition{Query: "gpus"}, []string{"unless nothing was in use"}},
 		"NodeLabels":        {series.Definition{Query: "requests * on (node) kube_node_labels"}, []string{"returns no series", "--metric-labels-allowlist"}},
 		"UnusedAlternative": {series.Definition{Query: "kube_node_labels or requests"}, nil},

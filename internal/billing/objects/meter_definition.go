@@ -1,7 +1,10 @@
 package objects
 
 import (
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -19,6 +22,14 @@ func MeterDefinition(p *v1alpha1.PrometheusSource) (*series.Definition, error) {
 	}
 	if d.Kind != meter.Gauge && d.Kind != meter.Counter {
 		return nil, fmt.Errorf("spec.prometheus.type must be Gauge or Counter, not %.40q", p.Type)
+	}
+	if p.SubtractQuery != "" && strings.TrimSpace(p.SubtractQuery) == strings.TrimSpace(p.Query) {
+		return nil, errors.New("spec.prometheus.subtractQuery must differ from query, or nothing is billed")
+	}
+	for _, label := range p.DistinctLabels {
+		if slices.Contains(p.IgnoreLabels, label) {
+			return nil, fmt.Errorf("spec.prometheus.distinctLabels: %.80q is also in ignoreLabels; keep it in one list", label)
+		}
 	}
 	if p.Divisor != "" {
 		var err error

@@ -52,7 +52,7 @@ type outcome struct {
 	failure error // The first.
 
 	doubtful, incomplete, late, final []time.Time
-	revised                           []time.Time // Held hours of which more is uncounted now.
+	withUncounted                     []time.Time // Final hours with uncounted usage, and held ones that have more now.
 
 	// Doubts about namespaces: those that began to hold an hour, those that stay on record, and late samples.
 	held, expired, lateUsage []postgres.MeterDoubt
@@ -92,6 +92,9 @@ func (o *outcome) add(before postgres.MeasuredHour, after *measuredHour) {
 	o.final = append(o.final, after.Hour)
 	o.total = o.total.Add(after.summary.Total)
 	o.uncounted.Add(after.summary.Uncounted)
+	if after.summary.Uncounted.Series > 0 {
+		o.withUncounted = append(o.withUncounted, after.Hour)
+	}
 	o.copies.Add(after.summary.Copies)
 }
 
@@ -134,7 +137,7 @@ func (m *meterRun) report(ctx context.Context) error {
 	}
 	m.reportDoubts(ctx)
 	if o.uncounted.Series > 0 {
-		e := execution.Warning(ReasonUsageUncounted, collection.DescribeHours(ascending(o.final, o.revised))+": "+m.meter.DescribeUncounted(o.uncounted, m.unit))
+		e := execution.Warning(ReasonUsageUncounted, collection.DescribeHours(ascending(o.withUncounted))+": "+m.meter.DescribeUncounted(o.uncounted, m.unit))
 		if o.uncounted.Amount.Mul(decimal.FromInt(100)).Cmp(o.total) < 0 {
 			// Ordinary pod churn leaves less than 1% uncounted, which needs no warning.
 			e = execution.Normal(e.Reason, e.Message)
@@ -226,7 +229,7 @@ func (o *outcome) addReview(before postgres.MeasuredHour, after *postgres.Revisi
 	more := summary.Uncounted
 	more.Amount = after.Uncounted.Sub(before.Uncounted)
 	if more.Amount.Sign() > 0 {
-		o.revised = append(o.revised, after.Hour)
+		o.withUncounted = append(o.withUncounted, after.Hour)
 		o.total = o.total.Add(summary.Total)
 		o.uncounted.Add(more)
 	}

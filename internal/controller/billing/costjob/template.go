@@ -186,7 +186,8 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 	env = append(env, corev1.EnvVar{Name: "OPERATOR_IMAGE", Value: s.Image}, corev1.EnvVar{Name: "CLUSTER_ID", Value: s.ClusterID})
 	env = append(env, optional...)
 	for _, v := range []corev1.EnvVar{
-		{Name: prometheus.TokenFileVariable, Value: s.Prometheus.TokenFile}, {Name: prometheus.CAFileVariable, Value: s.Prometheus.CAFile},
+		{Name: prometheus.TokenFileVariable, Value: s.Prometheus.TokenFile},
+		{Name: prometheus.CAFileVariable, Value: s.Prometheus.CAFile},
 		{Name: prometheus.SigV4RegionVariable, Value: s.Prometheus.SigV4Region},
 	} {
 		if v.Value != "" && j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection {

@@ -13,7 +13,7 @@ import (
 const maxStaleMarkers = 2
 
 func describeInvalid(ls Labels, bad InvalidSample) string {
-	return fmt.Sprintf("series %s has the value %s at %s, which cannot be billed; exclude it in the query",
+	return fmt.Sprintf("series %s has the value %s at %s, which cannot be billed; correct its exporter, or filter that value in a Gauge's query. Its other samples count",
 		ls, printable(bad.Text), time.UnixMilli(bad.At).UTC().Format(time.RFC3339))
 }
 

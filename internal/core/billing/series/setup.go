@@ -94,12 +94,36 @@ func (s Selector) wholeMetric() Selector {
 	return Selector{matchers: []matcher{{NameLabel, "=", strconv.Quote(s.Metric())}}}
 }
 
+func (s Selector) jobMatchers() []matcher {
+	return slices.DeleteFunc(slices.Clone(s.matchers), func(m matcher) bool { return m.label != jobLabel })
+}
+
+// ofItsJobs returns the selector of s's metric in the jobs that s selects.
+func (s Selector) ofItsJobs() Selector {
+	return Selector{matchers: append(s.wholeMetric().matchers, s.jobMatchers()...)}
+}
+
+// describeJobs names the jobs that have s's metric now, if any.
+func (g *diagnosis) describeJobs(s Selector) string {
+	jobs := map[string]bool{}
+	for _, c := range g.ask(aggregate("count", s.wholeMetric().String(), jobLabel)) {
+		jobs[c.Labels.Get(jobLabel)] = true
+	}
+	if len(jobs) == 0 {
+		return ""
+	}
+	return ", only " + someOf(jobs)
+}
+
 func (g *diagnosis) missingMetrics(field string, selectors []Selector) {
 	for _, s := range selectors {
 		switch {
 		case s.Metric() == "":
 		case !g.exists(s.wholeMetric()):
 			g.reportf(MetricMissing, "Prometheus has no metric %s, which %s needs; %s", printable(s.Metric()), field, keepMetric(s.Metric()))
+		case s.restricts(jobLabel) && !g.exists(s.ofItsJobs()) && !g.exists(Selector{name: upMetric, matchers: s.jobMatchers()}):
+			g.reportf(MetricMissing, "Prometheus has %s, which %s needs, but no target of the selected job%s; correct the job in the meter",
+				printable(s.Metric()), field, g.describeJobs(s))
 		case s.cAdvisor() && s.requires("container", "") && !g.exists(Selector{matchers: append(s.wholeMetric().matchers, podCgroups...)}):
 			g.reportf(MetricMissing, "Prometheus has no series of %s for whole pods, which %s needs; %s", printable(s.Metric()), field, keepPodCgroups)
 		}
@@ -130,7 +154,8 @@ func (g *diagnosis) exportedNamespaces(selectors []Selector) {
 		}
 	}
 	if exported && len(namespaces) == 1 {
-		g.reportf(ExportedNamespace, "all series are in the namespace %s and have the label %s, so their exporter's namespace is billed; set namespaceLabel: %[2]s",
+		g.reportf(ExportedNamespace, "all series are in the namespace %s and have the label %s, so their exporter's namespace is billed; set namespaceLabel: %[2]s, "+
+			"or scrape the exporter with honor_labels",
 			someOf(namespaces), exportedNamespace)
 	}
 }
