@@ -117,6 +117,12 @@ spec:
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: set
+                  minimumQuery:
+                    description: |-
+                      MinimumQuery is a PromQL expression for the least increase per second that is billed, such
+                      as a pod's CPU request. Each workload's hour counts the larger of both. It needs the type Counter.
+                    maxLength: 16384
+                    type: string
                   namespaceLabel:
                     description: |-
                       NamespaceLabel names the label whose value is the namespace that a series is billed to,
@@ -170,6 +176,9 @@ spec:
                 - message: distinctLabels needs the type Counter; a Gauge's series
                     are always added
                   rule: '!has(self.distinctLabels) || self.type == ''Counter'''
+                - message: minimumQuery needs the type Counter; take the maximum in
+                    a Gauge's query instead
+                  rule: '!has(self.minimumQuery) || self.type == ''Counter'''
               unit:
                 description: Unit is what a rate prices, for example GiB-Hours or
                   Requests. It is immutable.

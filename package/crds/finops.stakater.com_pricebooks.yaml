@@ -112,6 +112,11 @@ spec:
                 maxItems: 1000
                 type: array
                 x-kubernetes-list-type: atomic
+              example:
+                description: |-
+                  Example marks the rates as placeholders. Usage is charged with them, but a month with
+                  such charges does not close until it is re-rated.
+                type: boolean
               rates:
                 description: |-
                   Rates are the unit prices. A PriceBook in currency mode is not ready without

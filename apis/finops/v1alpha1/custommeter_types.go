@@ -53,6 +53,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="self.type == 'Counter' || !has(self.startTimeQuery) && !has(self.ignoreLabels)",message="startTimeQuery and ignoreLabels apply only to type Counter; aggregate a Gauge in its query"
 // +kubebuilder:validation:XValidation:rule="!has(self.subtractQuery) || self.type == 'Counter'",message="subtractQuery needs the type Counter; subtract in a Gauge's query instead"
 // +kubebuilder:validation:XValidation:rule="!has(self.distinctLabels) || self.type == 'Counter'",message="distinctLabels needs the type Counter; a Gauge's series are always added"
+// +kubebuilder:validation:XValidation:rule="!has(self.minimumQuery) || self.type == 'Counter'",message="minimumQuery needs the type Counter; take the maximum in a Gauge's query instead"
 type PrometheusSource struct {
 	// Type is Gauge for a level, which is evaluated at the end of each minute and gives
 	// unit-hours, or Counter for a total, whose increases are added. It is immutable.
@@ -70,6 +71,12 @@ type PrometheusSource struct {
 	// +optional
 	// +kubebuilder:validation:MaxLength=16384
 	SubtractQuery string `json:"subtractQuery,omitempty"`
+
+	// MinimumQuery is a PromQL expression for the least increase per second that is billed, such
+	// as a pod's CPU request. Each workload's hour counts the larger of both. It needs the type Counter.
+	// +optional
+	// +kubebuilder:validation:MaxLength=16384
+	MinimumQuery string `json:"minimumQuery,omitempty"`
 
 	// NamespaceLabel names the label whose value is the namespace that a series is billed to,
 	// such as exported_namespace. If omitted, it is namespace.

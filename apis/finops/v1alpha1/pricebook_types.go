@@ -50,6 +50,11 @@ type PriceBookSpec struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=36
 	Scheduled []ScheduledRates `json:"scheduled,omitempty"`
+
+	// Example marks the rates as placeholders. Usage is charged with them, but a month with
+	// such charges does not close until it is re-rated.
+	// +optional
+	Example bool `json:"example,omitempty"`
 }
 
 // A RatePeriod is the time for which a price buys one unit.

@@ -1,0 +1,102 @@
+# CPU time as the kernel counts it, from the kubelet's cAdvisor. Keep its metric
+# container_start_time_seconds: without it, a pod's first sample is not billed.
+apiVersion: finops.stakater.com/v1alpha1
+kind: CustomMeter
+metadata:
+  name: cpu
+spec:
+  displayName: CPU
+  unit: Core-Hours
+  prometheus:
+    type: Counter
+    # The pod's own cgroup, which has neither container nor image. It includes
+    # all containers and survives their restarts.
+    query: container_cpu_usage_seconds_total{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+    ignoreLabels: [replica] # Marks a Prometheus replica; prometheus_replica is always ignored.
+    divisor: "3600"
+    healthQuery: up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+---
+# The working set of each pod, from the kubelet's cAdvisor.
+apiVersion: finops.stakater.com/v1alpha1
+kind: CustomMeter
+metadata:
+  name: memory
+spec:
+  displayName: Memory
+  unit: GiB-Hours
+  prometheus:
+    type: Gauge
+    # The working set carries its own timestamps, so it lingers for five minutes
+    # after a pod ends. The start time does not, and disappears at the next scrape.
+    # Without start times, a sample counts if it is from the node's latest scrape;
+    # cAdvisor's timestamps are up to 30 seconds older than that.
+    # The last part of id is the same in copies under a nested cgroup path.
+    query: |
+      sum by (namespace, pod) (
+        max by (namespace, pod, cgroup) (label_replace(
+          container_memory_working_set_bytes{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+          and on (id) (
+            container_start_time_seconds{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+            or timestamp(container_memory_working_set_bytes{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"})
+              > on (job, instance) group_left () max by (job, instance) (timestamp(up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"})) - 30
+              unless on (job, instance) container_start_time_seconds{container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+          ),
+          "cgroup", "$1", "id", ".*/(.+)"
+        ))
+      )
+    divisor: "1073741824"
+    healthQuery: up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+---
+# The requested size of bound PersistentVolumeClaims, by StorageClass.
+apiVersion: finops.stakater.com/v1alpha1
+kind: CustomMeter
+metadata:
+  name: storage
+spec:
+  displayName: Block storage
+  unit: GiB-Hours
+  prometheus:
+    type: Gauge
+    # topk keeps one series per claim, however many replicas report it, and group sets its value to 1.
+    query: |
+      sum by (namespace, storageclass) (
+        (
+          max by (namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_resource_requests_storage_bytes{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+          and on (namespace, persistentvolumeclaim) kube_persistentvolumeclaim_status_phase{phase="Bound", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+        )
+        * on (namespace, persistentvolumeclaim) group_left (storageclass)
+          topk by (namespace, persistentvolumeclaim) (1, group by (namespace, persistentvolumeclaim, storageclass) (
+            kube_persistentvolumeclaim_info{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+          ))
+      )
+    classLabel: storageclass
+    divisor: "1073741824"
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
+---
+# NVIDIA GPUs that running pods hold, by model. GPU Feature Discovery labels the
+# nodes, and kube-state-metrics needs
+#   --metric-labels-allowlist=nodes=[nvidia.com/gpu.product]
+apiVersion: finops.stakater.com/v1alpha1
+kind: CustomMeter
+metadata:
+  name: gpu
+spec:
+  displayName: GPU
+  unit: GPU-Hours
+  prometheus:
+    type: Gauge
+    # The last "or" keeps the GPUs of a node without the label, without a class.
+    # topk keeps one series per node while its labels change, and group sets its value to 1.
+    query: |
+      sum by (namespace, pod, model) (
+        (
+          max by (namespace, pod, uid, container, node) (kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+          and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+        )
+        * on (node) group_left (model) topk by (node) (1, group by (node, model) (
+          label_replace(kube_node_labels{label_nvidia_com_gpu_product!="", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}, "model", "$1", "label_nvidia_com_gpu_product", "(.+)")
+          or on (node) group by (node) (kube_pod_container_resource_requests{resource="nvidia_com_gpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+        ))
+      )
+    classLabel: model
+    healthQuery: up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"} == 1
