@@ -233,7 +233,27 @@ func (p *play) stated(month bill.Month, account string) map[string]int64 {
 			}
 		}
 	}
+	p.subtractCancelled(amounts, month, account)
 	return amounts
+}
+
+// subtractCancelled subtracts the late parts of the idle shares whose rest cancels them out. A
+// statement has no line for those.
+func (p *play) subtractCancelled(amounts map[string]int64, month bill.Month, account string) {
+	p.Helper()
+	type share struct {
+		UID, Currency string
+		Late          int64
+	}
+	const sql = `SELECT subscription_uid::text AS uid, currency, late_micros AS late FROM adjustments
+		WHERE billing_period = $1 AND amount_micros = 0 AND late_micros IS NOT NULL`
+	shares, err := postgres.All[share](p.Context(), p.db.Pool, postgres.NewQuery("", sql, month.Start()))
+	p.must(err)
+	for _, c := range shares {
+		if account == "" || slices.ContainsFunc(p.subs, func(s *playedSubscription) bool { return s.UID == c.UID && s.Account == account }) {
+			amounts[c.UID+" "+c.Currency] -= c.Late
+		}
+	}
 }
 
 // latePart returns how much of an idle share follows from late charges. It is zero unless the

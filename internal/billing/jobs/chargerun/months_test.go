@@ -25,7 +25,7 @@ var monthSeeds = flag.Uint64("month-seeds", 100, "the number of seeds of TestCon
 // TestRandomMonths plays the hours around two month ends with the real charge run, rerate,
 // close, bill, verify, export and retention, and compares all statements with the reference.
 // Its seeds are chosen so that every kind of event occurs.
-func TestRandomMonths(t *testing.T) { playSeeds(t, 44, 47, 83) }
+func TestRandomMonths(t *testing.T) { playSeeds(t, 44, 47, 51, 83) }
 
 func TestConformanceRandomMonths(t *testing.T) {
 	var seeds []uint64
