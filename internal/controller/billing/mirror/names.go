@@ -6,32 +6,26 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/provider-finops/provider-finops/internal/billing/sets"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
-// An OpenMember is a Subscription of a SubscriptionSet that is recorded as activated and not
-// deactivated. Its object may not exist.
-type OpenMember struct {
-	Set              string
-	Offering, Parent ref.Key
-}
-
 // OpenMembers returns, from memory, the members with a name. While the database is
 // unavailable, it returns the last known ones.
-func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []OpenMember {
+func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []sets.OpenMember {
 	if m == nil {
 		return nil
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	_, _ = m.ensureLoaded(ctx) // The callers' next write reports an outage.
-	var members []OpenMember
+	var members []sets.OpenMember
 	for _, r := range m.subscriptions.byName.get(key) {
 		if r.Set != "" {
-			members = append(members, OpenMember{r.Set, r.offering, r.parent})
+			members = append(members, sets.OpenMember{r.Set, r.offering, r.parent})
 		}
 	}
 	return members

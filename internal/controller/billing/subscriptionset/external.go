@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/provider-finops/provider-finops/internal/billing/sets"
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -58,7 +59,7 @@ func (c *connector) Connect(context.Context, *v1alpha1.SubscriptionSet) (managed
 type external struct {
 	*connector
 
-	plan plan
+	plan sets.Plan
 }
 
 // Observe plans from the cache. A deleted set exists until uncached reads show nothing to prune.
@@ -67,12 +68,12 @@ func (e *external) Observe(ctx context.Context, set *v1alpha1.SubscriptionSet) (
 		if err := e.decide(ctx, set, false); err != nil {
 			return managed.ExternalObservation{}, err
 		}
-		return managed.ExternalObservation{ResourceExists: len(e.plan.writes) > 0}, nil
+		return managed.ExternalObservation{ResourceExists: len(e.plan.Writes) > 0}, nil
 	}
 	if err := e.decide(ctx, set, true); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	if len(e.plan.writes) > 0 {
+	if len(e.plan.Writes) > 0 {
 		return managed.ExternalObservation{ResourceExists: true}, nil // Update sets the status, including write errors.
 	}
 	report(set, e.plan)
@@ -93,15 +94,15 @@ func (e *external) decide(ctx context.Context, set *v1alpha1.SubscriptionSet, ca
 	if err != nil {
 		return err
 	}
-	if !cached && !slices.ContainsFunc(c.sets, func(s v1alpha1.SubscriptionSet) bool {
+	if !cached && !slices.ContainsFunc(c.Sets, func(s v1alpha1.SubscriptionSet) bool {
 		return s.UID == set.UID && s.Generation == set.Generation && !meta.IsPaused(&s)
 	}) {
 		return kerrors.NewConflict(schema.GroupResource{Resource: "subscriptionsets"}, set.Name, errors.New("the cached object is out of date"))
 	}
-	c.now = e.clock.Now()
-	c.wall = c.now.Add(-e.clockOffset)
-	c.openMembers = func(key ref.Key) []mirror.OpenMember { return e.mirror.OpenMembers(ctx, key) }
-	e.plan = decide(set, c)
+	c.Now = e.clock.Now()
+	c.Wall = c.Now.Add(-e.clockOffset)
+	c.OpenMembers = func(key ref.Key) []sets.OpenMember { return e.mirror.OpenMembers(ctx, key) }
+	e.plan = sets.Decide(set, c)
 	return nil
 }
 
@@ -113,7 +114,7 @@ func (e *external) Create(context.Context, *v1alpha1.SubscriptionSet) (managed.E
 // Update confirms and performs the plan, and records the set's version. A database outage
 // does not keep it from creating Subscriptions.
 func (e *external) Update(ctx context.Context, set *v1alpha1.SubscriptionSet) (managed.ExternalUpdate, error) {
-	if len(e.plan.writes) > 0 {
+	if len(e.plan.Writes) > 0 {
 		if err := e.decide(ctx, set, false); err != nil {
 			return managed.ExternalUpdate{}, err
 		}
@@ -140,37 +141,37 @@ func (e *external) Disconnect(context.Context) error { return nil }
 func (e *external) perform(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	errs := perform(ctx, e.client, e.plan.writes)
+	errs := perform(ctx, e.client, e.plan.Writes)
 	for i, err := range errs {
-		if w := e.plan.writes[i]; err != nil && w.before == nil {
-			e.plan.exceptions = append(e.plan.exceptions, v1alpha1.NamespaceNote{Namespace: w.after.Namespace, Reason: v1alpha1.ReasonNotActive, Message: err.Error()})
+		if w := e.plan.Writes[i]; err != nil && w.Before == nil {
+			e.plan.Exceptions = append(e.plan.Exceptions, v1alpha1.NamespaceNote{Namespace: w.After.Namespace, Reason: v1alpha1.ReasonNotActive, Message: err.Error()})
 		}
 	}
 	return cmp.Or(errs...)
 }
 
 // report sets the status. The managed reconciler writes it.
-func report(set *v1alpha1.SubscriptionSet, p plan) {
-	set.Status.Selected = p.selected
-	set.Status.Active = p.active
-	set.Status.Skipped = firstNotes(p.skipped, v1alpha1.ReasonPartlyMetered)
-	set.Status.Exceptions = firstNotes(p.exceptions, v1alpha1.ReasonNotActive, v1alpha1.ReasonMeteredTwice)
+func report(set *v1alpha1.SubscriptionSet, p sets.Plan) {
+	set.Status.Selected = p.Selected
+	set.Status.Active = p.Active
+	set.Status.Skipped = firstNotes(p.Skipped, v1alpha1.ReasonPartlyMetered)
+	set.Status.Exceptions = firstNotes(p.Exceptions, v1alpha1.ReasonNotActive, v1alpha1.ReasonMeteredTwice)
 	covered := metav1.Condition{
 		Type: v1alpha1.TypeCovered, Status: metav1.ConditionFalse,
-		Message: fmt.Sprintf("%d of %d namespaces have an active Subscription of the set; %d skipped, %d exceptions", p.active, p.selected, len(p.skipped), len(p.exceptions)),
+		Message: fmt.Sprintf("%d of %d namespaces have an active Subscription of the set; %d skipped, %d exceptions", p.Active, p.Selected, len(p.Skipped), len(p.Exceptions)),
 	}
 	switch {
-	case len(p.exceptions) > 0:
+	case len(p.Exceptions) > 0:
 		covered.Reason = v1alpha1.ReasonSubscriptionsDiffer
-	case p.pending > 0, p.ready.Reason == v1alpha1.ReasonInvalidSpec:
+	case p.Pending > 0, p.Ready.Reason == v1alpha1.ReasonInvalidSpec:
 		covered.Reason = v1alpha1.ReasonSubscriptionsPending
-	case len(p.skipped) > 0:
+	case len(p.Skipped) > 0:
 		covered.Reason = v1alpha1.ReasonNamespacesSkipped
 	default:
 		covered.Status = metav1.ConditionTrue
 		covered.Reason = v1alpha1.ReasonNamespacesCovered
 	}
-	set.Report(p.ready, covered)
+	set.Report(p.Ready, covered)
 }
 
 // firstNotes bounds a list for the status. The urgent reasons come first, so that harmless

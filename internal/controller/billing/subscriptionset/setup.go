@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/provider-finops/provider-finops/internal/billing/sets"
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
@@ -72,7 +73,7 @@ func prunes(mg resource.Managed) bool {
 // poll shortens the interval while a decision may depend on the time.
 func poll(mg resource.Managed, common time.Duration) time.Duration {
 	if set, ok := mg.(*v1alpha1.SubscriptionSet); ok && !meta.IsStatusConditionTrue(set.Status.Conditions, v1alpha1.TypeCovered) {
-		return min(common, settleTime/2)
+		return min(common, sets.SettleTime/2)
 	}
 	return common
 }

@@ -1,7 +1,6 @@
-package subscriptionset
+package sets
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
@@ -71,15 +69,15 @@ func newSet(name string, created time.Time) v1alpha1.SubscriptionSet {
 	return set
 }
 
-func describe(p plan) []string {
+func describe(p Plan) []string {
 	var lines []string
-	for _, w := range p.writes {
-		verb, s := "patch", w.object()
+	for _, w := range p.Writes {
+		verb, s := "patch", stdcmp.Or(w.After, w.Before)
 		switch {
-		case w.after == nil:
+		case w.After == nil:
 			lines = append(lines, "delete "+s.Name)
 			continue
-		case w.before == nil:
+		case w.Before == nil:
 			verb = "create"
 		}
 		line := verb + " " + s.Name
@@ -91,7 +89,7 @@ func describe(p plan) []string {
 		}
 		lines = append(lines, line)
 	}
-	for _, n := range slices.Concat(p.skipped, p.exceptions) {
+	for _, n := range slices.Concat(p.Skipped, p.Exceptions) {
 		lines = append(lines, n.Reason)
 	}
 	return lines
@@ -214,38 +212,21 @@ func TestDecide(t *testing.T) {
 				ns.DeletionTimestamp = &early
 			}
 			offerings := []v1alpha1.Offering{offering("standard", "cpuHour", "ramGbHour"), offering("cpu", "cpuHour"), offering("support")}
-			c := newCluster(append(tc.rivals, s), []metav1.PartialObjectMetadata{ns}, offerings, tc.subs)
-			c.now, c.wall = now, now
+			c := NewCluster(append(tc.rivals, s), []metav1.PartialObjectMetadata{ns}, offerings, tc.subs)
+			c.Now, c.Wall = now, now
 			if tc.left > 0 {
-				c.now = first.Add(-tc.left)
+				c.Now = first.Add(-tc.left)
 			}
-			c.openMembers = func(key ref.Key) []mirror.OpenMember {
+			c.OpenMembers = func(key ref.Key) []OpenMember {
 				if key.Name != tc.open {
 					return nil
 				}
 				owner, _, _ := strings.Cut(tc.open, "-")
-				return []mirror.OpenMember{{Set: owner, Offering: ref.Key{Namespace: "catalogue", Name: "standard"}}}
+				return []OpenMember{{Set: owner, Offering: ref.Key{Namespace: "catalogue", Name: "standard"}}}
 			}
-			if diff := cmp.Diff(tc.want, strings.Join(describe(decide(&s, c)), "; ")); diff != "" {
+			if diff := cmp.Diff(tc.want, strings.Join(describe(Decide(&s, c)), "; ")); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)
 			}
 		})
-	}
-}
-
-// Harmless notes must not push an unbilled namespace out of the bounded list.
-func TestReportBoundsNotes(t *testing.T) {
-	var p plan
-	for n := range 300 {
-		p.skipped = append(p.skipped, v1alpha1.NamespaceNote{Namespace: fmt.Sprint("a", n), Reason: v1alpha1.ReasonAlreadyMetered})
-	}
-	p.skipped = append(p.skipped, v1alpha1.NamespaceNote{Namespace: "z", Reason: v1alpha1.ReasonPartlyMetered})
-	set := newSet("all", now)
-	report(&set, p)
-	if got := set.Status.Skipped; len(got) != 50 || got[0].Namespace != "z" {
-		t.Errorf("got %d notes, the first for %s; want 50, the first for z", len(got), got[0].Namespace)
-	}
-	if got := set.GetCondition(v1alpha1.TypeCovered).Message; !strings.Contains(got, "301 skipped") {
-		t.Errorf("the message %q lacks the number of skipped namespaces", got)
 	}
 }

@@ -1,4 +1,4 @@
-package subscriptionset
+package sets
 
 import (
 	"fmt"
@@ -10,12 +10,11 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/controller/billing/mirror"
 	"github.com/provider-finops/provider-finops/internal/core/billing/ref"
 )
 
-// settleTime is how long a Subscription may take to activate or to be replaced.
-const settleTime = time.Minute
+// SettleTime is how long a Subscription may take to activate or to be replaced.
+const SettleTime = time.Minute
 
 // A rival is another set that creates Subscriptions.
 type rival struct {
@@ -24,10 +23,10 @@ type rival struct {
 	older   bool
 }
 
-func (c *cluster) rivals(of *v1alpha1.SubscriptionSet) []rival {
+func (c *Cluster) rivals(of *v1alpha1.SubscriptionSet) []rival {
 	var rivals []rival
-	for i := range c.sets {
-		if set := &c.sets[i]; set.Name != of.Name && objects.SetEnabled(set) {
+	for i := range c.Sets {
+		if set := &c.Sets[i]; set.Name != of.Name && objects.SetEnabled(set) {
 			rivals = append(rivals, rival{set, objects.Selects(&set.Spec.NamespaceSelector), byAge(set, of) < 0})
 		}
 	}
@@ -57,7 +56,7 @@ func (p *planner) otherSet(ns *metav1.PartialObjectMetadata) string {
 
 // interrupted returns the name of a Subscription of the set that is still billed although its
 // object is gone, or "". An object of that name continues it.
-func (c *cluster) interrupted(set *v1alpha1.SubscriptionSet, namespace string) string {
+func (c *Cluster) interrupted(set *v1alpha1.SubscriptionSet, namespace string) string {
 	for _, name := range objects.MemberNames(set.Name) {
 		if s := c.named(namespace, name); s != nil && objects.FollowsTemplate(set, s) {
 			continue
@@ -70,13 +69,13 @@ func (c *cluster) interrupted(set *v1alpha1.SubscriptionSet, namespace string) s
 }
 
 // isOpen reports whether the database has an active member of this name that follows the template.
-func (c *cluster) isOpen(set *v1alpha1.SubscriptionSet, namespace, name string) bool {
+func (c *Cluster) isOpen(set *v1alpha1.SubscriptionSet, namespace, name string) bool {
 	t := set.Spec.Template.Spec
-	want := mirror.OpenMember{Set: set.Name, Offering: key(t.OfferingRef)}
+	want := OpenMember{Set: set.Name, Offering: key(t.OfferingRef)}
 	if t.Parent != nil {
 		want.Parent = key(t.Parent.SubscriptionRef)
 	}
-	return slices.Contains(c.openMembers(ref.Key{Namespace: namespace, Name: name}), want)
+	return slices.Contains(c.OpenMembers(ref.Key{Namespace: namespace, Name: name}), want)
 }
 
 // resemblesMember reports whether s has no set's label, but a member's name, Offering and parent.
@@ -135,23 +134,23 @@ func meters(o *v1alpha1.Offering) []string {
 	return names
 }
 
-// aboutToBill reports whether s is active, or within settleTime of being activated or replaced.
+// aboutToBill reports whether s is active, or within SettleTime of being activated or replaced.
 // One that only waits does not keep a set from billing the namespace.
-func (c *cluster) aboutToBill(s *v1alpha1.Subscription) bool {
+func (c *Cluster) aboutToBill(s *v1alpha1.Subscription) bool {
 	switch {
 	case s.Status.DeactivatedAt != nil:
-		return s.Status.ActivatedAt != nil && objects.SetOf(s) == "" && c.now.Sub(s.Status.DeactivatedAt.Time) < settleTime
+		return s.Status.ActivatedAt != nil && objects.SetOf(s) == "" && c.Now.Sub(s.Status.DeactivatedAt.Time) < SettleTime
 	case s.Status.ActivatedAt != nil:
 		return true
 	case onlyWaitsForStart(s):
-		return s.Spec.StartsAt.Sub(c.now) < settleTime
+		return s.Spec.StartsAt.Sub(c.Now) < SettleTime
 	}
 	return c.unreconciled(s)
 }
 
 // unreconciled reports whether s is so new that it has no status yet.
-func (c *cluster) unreconciled(s *v1alpha1.Subscription) bool {
-	return meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady) == nil && c.wall.Sub(s.CreationTimestamp.Time) < settleTime
+func (c *Cluster) unreconciled(s *v1alpha1.Subscription) bool {
+	return meta.FindStatusCondition(s.Status.Conditions, v1alpha1.TypeReady) == nil && c.Wall.Sub(s.CreationTimestamp.Time) < SettleTime
 }
 
 // onlyWaitsForStart reports whether s passes every gate but its start time.

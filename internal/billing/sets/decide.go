@@ -1,4 +1,4 @@
-package subscriptionset
+package sets
 
 import (
 	"fmt"
@@ -15,47 +15,47 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/tick"
 )
 
-// A write creates (no before), deletes (no after) or patches a Subscription.
-type write struct{ before, after *v1alpha1.Subscription }
+// A Write creates (no Before), deletes (no After) or patches a Subscription.
+type Write struct{ Before, After *v1alpha1.Subscription }
 
-// A plan is what a set has to write, and the state that it found.
-type plan struct {
-	ready  metav1.Condition
-	writes []write
+// A Plan is what a set has to write, and the state that it found.
+type Plan struct {
+	Ready  metav1.Condition
+	Writes []Write
 
-	selected, active, pending int32
-	skipped, exceptions       []v1alpha1.NamespaceNote
+	Selected, Active, Pending int32
+	Skipped, Exceptions       []v1alpha1.NamespaceNote
 }
 
 type planner struct {
-	*cluster
-	plan
+	*Cluster
+	Plan
 
 	set    *v1alpha1.SubscriptionSet
 	names  []string
 	rivals []rival
 }
 
-// decide compares a set with the cluster. It does no I/O.
-func decide(set *v1alpha1.SubscriptionSet, c *cluster) plan {
-	p := &planner{cluster: c, set: set, names: objects.MemberNames(set.Name), rivals: c.rivals(set)}
+// Decide compares a set with the cluster. It does no I/O.
+func Decide(set *v1alpha1.SubscriptionSet, c *Cluster) Plan {
+	p := &planner{Cluster: c, set: set, names: objects.MemberNames(set.Name), rivals: c.rivals(set)}
 	if err := objects.ValidateSet(set); err != nil && set.DeletionTimestamp == nil {
 		// An invalid selector selects nothing, and must not prune everything.
-		return plan{ready: v1alpha1.NotReady(v1alpha1.ReasonInvalidSpec, "the spec is not applied: "+err.Error())}
+		return Plan{Ready: v1alpha1.NotReady(v1alpha1.ReasonInvalidSpec, "the spec is not applied: "+err.Error())}
 	}
-	p.ready = p.readiness()
+	p.Ready = p.readiness()
 	selects := objects.Selects(&set.Spec.NamespaceSelector)
 	for i := range c.namespaces {
 		switch ns := &c.namespaces[i]; {
 		case ns.DeletionTimestamp != nil:
 		case set.DeletionTimestamp == nil && selects(ns.Labels):
-			p.selected++
+			p.Selected++
 			p.cover(ns)
 		default:
 			p.leave(ns.Name)
 		}
 	}
-	return p.plan
+	return p.Plan
 }
 
 func (p *planner) readiness() metav1.Condition {
@@ -94,7 +94,7 @@ func (p *planner) leave(namespace string) {
 func (p *planner) cover(ns *metav1.PartialObjectMetadata) {
 	current, outdated := p.sortMembers(ns.Name)
 	if outdated != nil || current != nil && objects.Billed(current) {
-		p.active++
+		p.Active++
 	}
 	switch {
 	case outdated != nil:
@@ -150,7 +150,7 @@ func (p *planner) retire(s *v1alpha1.Subscription) {
 // keep repairs the only member of a namespace.
 func (p *planner) keep(s *v1alpha1.Subscription) {
 	after := conform(p.set, s)
-	if at := s.Spec.StartsAt; at != nil && at.After(p.now) && s.Status.ActivatedAt == nil {
+	if at := s.Spec.StartsAt; at != nil && at.After(p.Now) && s.Status.ActivatedAt == nil {
 		after.Spec.StartsAt = nil // There is no predecessor to wait for.
 	}
 	p.patch(s, after)
@@ -160,7 +160,7 @@ func (p *planner) keep(s *v1alpha1.Subscription) {
 			p.exceptf(s.Namespace, v1alpha1.ReasonMeteredTwice, "%s also meters the namespace; delete it, or stop selecting the namespace", o)
 		}
 	case p.unreconciled(s), onlyWaitsForStart(s):
-		p.pending++
+		p.Pending++
 	default:
 		p.exceptf(s.Namespace, v1alpha1.ReasonNotActive, "subscription %s: %s", s.Name, readyMessage(s))
 	}
@@ -181,7 +181,7 @@ func (p *planner) subscribe(ns *metav1.PartialObjectMetadata) {
 		return
 	}
 	skip := func(reason, message string) {
-		p.skipped = append(p.skipped, v1alpha1.NamespaceNote{Namespace: ns.Name, Reason: reason, Message: message})
+		p.Skipped = append(p.Skipped, v1alpha1.NamespaceNote{Namespace: ns.Name, Reason: reason, Message: message})
 	}
 	other := p.otherSet(ns)
 	o := p.overlap(ns.Name, p.aboutToBill)
@@ -192,8 +192,8 @@ func (p *planner) subscribe(ns *metav1.PartialObjectMetadata) {
 		skip(v1alpha1.ReasonAlreadyMetered, o.String()+" meters the namespace")
 	case o.with != nil:
 		skip(v1alpha1.ReasonPartlyMetered, o.String()+" meters some workloads or meters; kubectl finops unbilled shows the rest")
-	case p.ready.Status != metav1.ConditionTrue:
-		p.pending++
+	case p.Ready.Status != metav1.ConditionTrue:
+		p.Pending++
 	default:
 		p.create(ns.Name, p.names, nil)
 	}
@@ -214,17 +214,17 @@ func (p *planner) changePlan(old, successor *v1alpha1.Subscription) {
 		p.patch(successor, conform(p.set, successor))
 		if !p.set.Spec.Prune {
 			p.exceptf(old.Namespace, v1alpha1.ReasonMeteredTwice, "subscription %s has another offering or parent than the template; delete it", old.Name)
-		} else if old.Spec.EndsAt == nil || old.Spec.EndsAt.After(p.now) {
+		} else if old.Spec.EndsAt == nil || old.Spec.EndsAt.After(p.Now) {
 			p.remove(old)
 		}
 		return
-	case !p.set.Spec.Prune && old.Spec.EndsAt != nil && !old.Spec.EndsAt.After(p.now):
+	case !p.set.Spec.Prune && old.Spec.EndsAt != nil && !old.Spec.EndsAt.After(p.Now):
 		return // The change is under way and can no longer be canceled.
 	case !p.set.Spec.Prune:
 		p.remove(successor)
 	case successor == nil:
 		next = "it is replaced once the offering is ready"
-		if p.ready.Status == metav1.ConditionTrue && old.DeletionTimestamp == nil {
+		if p.Ready.Status == metav1.ConditionTrue && old.DeletionTimestamp == nil {
 			p.create(old.Namespace, p.names, p.changeDate(old))
 		}
 	default:
@@ -249,12 +249,12 @@ func (p *planner) handOver(old, after, successor *v1alpha1.Subscription) string 
 		if due.Equal(old.Spec.EndsAt) {
 			after.Spec.EndsAt = due
 		}
-	case at.Equal(old.Spec.EndsAt) && (undecided || !at.After(p.now)), onlyWaitsForStart(successor) && at.After(p.now):
+	case at.Equal(old.Spec.EndsAt) && (undecided || !at.After(p.Now)), onlyWaitsForStart(successor) && at.After(p.Now):
 		after.Spec.EndsAt = at
 		next = fmt.Sprintf("%s replaces it at %s", successor.Name, at.UTC().Format(time.RFC3339))
-	case at.Sub(p.now) < settleTime && !undecided:
+	case at.Sub(p.Now) < SettleTime && !undecided:
 		// The successor would miss its start date and then overlap with old, so postpone it.
-		repaired.Spec.StartsAt = p.paidUntil(old, p.now.Add(2*settleTime))
+		repaired.Spec.StartsAt = p.paidUntil(old, p.Now.Add(2*SettleTime))
 	}
 	p.patch(successor, repaired)
 	return next
@@ -268,10 +268,10 @@ func statusIsStale(s *v1alpha1.Subscription) bool {
 // changeDate returns when a successor replaces s. A change that is already scheduled keeps
 // its date, however close. Any other end date is an edit.
 func (p *planner) changeDate(s *v1alpha1.Subscription) *metav1.Time {
-	if at := p.paidUntil(s, p.now); at.Equal(s.Spec.EndsAt) {
+	if at := p.paidUntil(s, p.Now); at.Equal(s.Spec.EndsAt) {
 		return at
 	}
-	return p.paidUntil(s, p.now.Add(2*settleTime))
+	return p.paidUntil(s, p.Now.Add(2*SettleTime))
 }
 
 // paidUntil returns the end of the fee period of s that contains t, or of the hour if there is no fee.
@@ -287,5 +287,5 @@ func (p *planner) paidUntil(s *v1alpha1.Subscription, t time.Time) *metav1.Time 
 }
 
 func (p *planner) exceptf(namespace, reason, format string, args ...any) {
-	p.exceptions = append(p.exceptions, v1alpha1.NamespaceNote{Namespace: namespace, Reason: reason, Message: fmt.Sprintf(format, args...)})
+	p.Exceptions = append(p.Exceptions, v1alpha1.NamespaceNote{Namespace: namespace, Reason: reason, Message: fmt.Sprintf(format, args...)})
 }
