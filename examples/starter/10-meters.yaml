@@ -1,5 +1,4 @@
-# CPU time as the kernel counts it, from the kubelet's cAdvisor. Keep its metric
-# container_start_time_seconds: without it, a pod's first sample is not billed.
+# The larger of each pod's CPU request and the CPU time that it used, per hour.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CustomMeter
 metadata:
@@ -12,11 +11,20 @@ spec:
     # The pod's own cgroup, which has neither container nor image. It includes
     # all containers and survives their restarts.
     query: container_cpu_usage_seconds_total{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+    # The requests of running pods. The outer max counts a pod once while another replaces it.
+    minimumQuery: |
+      max by (namespace, pod) (sum by (namespace, pod, uid) (
+        max by (namespace, pod, uid, container) (kube_pod_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+        and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+      ))
     ignoreLabels: [replica] # Marks a Prometheus replica; prometheus_replica is always ignored.
     divisor: "3600"
-    healthQuery: up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+    # Without cAdvisor or kube-state-metrics, the result is empty and hours are doubtful.
+    healthQuery: |
+      up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+      and on () max_over_time(up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"}[5m]) == 1
 ---
-# The working set of each pod, from the kubelet's cAdvisor.
+# The larger of each pod's memory request and its working set, per minute.
 apiVersion: finops.stakater.com/v1alpha1
 kind: CustomMeter
 metadata:
@@ -26,26 +34,35 @@ spec:
   unit: GiB-Hours
   prometheus:
     type: Gauge
-    # The working set carries its own timestamps, so it lingers for five minutes
-    # after a pod ends. The start time does not, and disappears at the next scrape.
-    # Without start times, a sample counts if it is from the node's latest scrape;
-    # cAdvisor's timestamps are up to 30 seconds older than that.
-    # The last part of id is the same in copies under a nested cgroup path.
+    # The first part is the query of ../meters/memory.yaml, which explains it. The label
+    # basis keeps "or" from dropping the request of a pod that has both.
     query: |
-      sum by (namespace, pod) (
-        max by (namespace, pod, cgroup) (label_replace(
-          container_memory_working_set_bytes{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
-          and on (id) (
-            container_start_time_seconds{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
-            or timestamp(container_memory_working_set_bytes{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"})
-              > on (job, instance) group_left () max by (job, instance) (timestamp(up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"})) - 30
-              unless on (job, instance) container_start_time_seconds{container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+      max by (namespace, pod) (
+        label_replace(
+          sum by (namespace, pod) (
+            max by (namespace, pod, cgroup) (label_replace(
+              container_memory_working_set_bytes{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+              and on (id) (
+                container_start_time_seconds{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+                or timestamp(container_memory_working_set_bytes{pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"})
+                  > on (job, instance) group_left () max by (job, instance) (timestamp(up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"})) - 30
+                  unless on (job, instance) container_start_time_seconds{container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
+              ),
+              "cgroup", "$1", "id", ".*/(.+)"
+            ))
           ),
-          "cgroup", "$1", "id", ".*/(.+)"
+          "basis", "use", "", ""
+        )
+        or
+        max by (namespace, pod) (sum by (namespace, pod, uid) (
+          max by (namespace, pod, uid, container) (kube_pod_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
+          and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
         ))
       )
     divisor: "1073741824"
-    healthQuery: up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+    healthQuery: |
+      up{job=~"kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor", metrics_path=~"|.*/cadvisor", instance!~".*:metrics"} == 1
+      and on () max_over_time(up{job=~"(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints", service=~"|.*kube-state-metrics"}[5m]) == 1
 ---
 # The requested size of bound PersistentVolumeClaims, by StorageClass.
 apiVersion: finops.stakater.com/v1alpha1

@@ -58,6 +58,9 @@ func New(c Config) (*Client, error) {
 		return nil, err
 	}
 	client := &Client{config: c, base: base, headers: headers, http: &http.Client{Transport: api.DefaultRoundTripper, CheckRedirect: endpoint.NoRedirect}}
+	if c.Transport != nil {
+		client.http.Transport = c.Transport
+	}
 	if c.SigV4Region != "" {
 		client.aws = awsauth.New(c.SigV4Region)
 	}

@@ -38,6 +38,9 @@ type Config struct {
 
 	// Local means that the files are not mounted into a pod, so errors do not suggest that.
 	Local bool
+
+	// Transport, if set, sends the requests, such as through the Kubernetes API server. CAFile replaces it.
+	Transport http.RoundTripper
 }
 
 // FromEnvironment reads the variables without validating them. URL is empty if Prometheus

@@ -1,0 +1,80 @@
+package starter
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/billing/measure"
+	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+)
+
+// A probe counts series. It keeps the first error, after which its results are empty.
+type probe struct {
+	query  func(expr string) ([]series.Count, error)
+	period time.Duration
+	err    error
+}
+
+func newProbe(ctx context.Context, source measure.Source, from, to time.Time) *probe {
+	return &probe{period: max(to.Sub(from), time.Minute), query: func(expr string) ([]series.Count, error) {
+		ctx, cancel := context.WithTimeout(ctx, prometheus.DefaultTimeout)
+		defer cancel()
+		var counts []series.Count
+		err := source.Each(ctx, prometheus.Query{Expr: expr, End: to}, func(s *series.Series) error {
+			for _, sample := range s.Samples {
+				counts = append(counts, series.Count{Labels: slices.Clone(s.Labels), Value: int64(sample.Value.Float64())})
+			}
+			return nil
+		})
+		return counts, err
+	}}
+}
+
+// count counts the series that all selectors' targets have, by labels. Only if there are none at
+// the end of the period does it read the whole period, which is cheap for a metric that is absent.
+func (p *probe) count(by []string, selectors ...string) []series.Count {
+	for _, format := range []string{"%s", fmt.Sprintf("last_over_time(%%s[%ds])", int(p.period.Seconds()))} {
+		if p.err != nil {
+			return nil
+		}
+		parts := make([]string, len(selectors))
+		for i, selector := range selectors {
+			parts[i] = fmt.Sprintf(format, selector)
+		}
+		var counts []series.Count
+		counts, p.err = p.query("count by (" + strings.Join(by, ", ") + ") (" + strings.Join(parts, " and on (job, instance) ") + ")")
+		if len(counts) > 0 {
+			return counts
+		}
+	}
+	return nil
+}
+
+func (p *probe) exists(selectors ...string) bool { return len(p.count(nil, selectors...)) > 0 }
+
+// sumBy adds the counts for each value of a label.
+func sumBy(counts []series.Count, label string) map[string]int64 {
+	sums := map[string]int64{}
+	for _, c := range counts {
+		sums[c.Labels.Get(label)] += c.Value
+	}
+	return sums
+}
+
+// quoted lists the first few keys.
+func quoted(values map[string]int64) string {
+	const shown = 5
+	var parts []string
+	for _, value := range slices.Sorted(maps.Keys(values)) {
+		if len(parts) == shown {
+			return strings.Join(parts, ", ") + " and others"
+		}
+		parts = append(parts, fmt.Sprintf("%.80q", value))
+	}
+	return strings.Join(parts, ", ")
+}
