@@ -30,26 +30,54 @@ type Trial struct {
 // Try measures the whole minutes from the full hour from until end, with the samples until now
 // as evidence. Unless namespaces is empty, only those get lines. unit appears in the warnings.
 func (m *Meter) Try(ctx context.Context, from, end, now time.Time, unit string, namespaces []string) (Trial, error) {
-	var (
-		sums   = map[Line]decimal.Decimal{}
-		all    series.Summary
-		doubts = trialDoubts{only: namespaces, causes: map[series.Cause]*doubtSum{}}
-	)
+	survey := m.NewSurvey(namespaces)
 	for h := from; h.Before(end); h = h.Add(hour.Length) {
 		w := series.Elapsed(h, end)
 		w.Now = now
-		summary, err := m.tryHour(ctx, w, sums)
+		summary, err := m.Hour(ctx, w, func(row *series.Row) { survey.AddRow(row.Key, row.Total) })
 		if err != nil {
-			return Trial{}, fmt.Errorf("cannot measure hour %s: %w", h.Format(time.RFC3339), err)
+			return Trial{}, err
 		}
-		for _, d := range summary.Doubts {
-			doubts.add(h, d)
-		}
-		all.Series += summary.Series
-		all.Uncounted.Add(summary.Uncounted)
-		all.Copies.Add(summary.Copies)
+		survey.AddHour(h, summary)
 	}
+	return survey.Trial(ctx, end, unit)
+}
 
+// A Survey adds up the hours of a meter for a [Trial].
+type Survey struct {
+	meter  *Meter
+	sums   map[Line]decimal.Decimal
+	all    series.Summary
+	doubts trialDoubts
+}
+
+// NewSurvey returns an empty Survey. Unless namespaces is empty, only those get lines.
+func (m *Meter) NewSurvey(namespaces []string) *Survey {
+	return &Survey{meter: m, sums: map[Line]decimal.Decimal{}, doubts: trialDoubts{only: namespaces, causes: map[series.Cause]*doubtSum{}}}
+}
+
+// AddRow adds the total of a row.
+func (s *Survey) AddRow(key series.Key, total decimal.Decimal) {
+	line := Line{Namespace: key.Namespace, Class: key.Class}
+	s.sums[line] = s.sums[line].Add(total)
+}
+
+// AddHour adds a result of [Meter.Hour]. Add the hours in order.
+func (s *Survey) AddHour(h time.Time, summary series.Summary) {
+	for _, d := range summary.Doubts {
+		s.doubts.add(h, d)
+	}
+	s.all.Series += summary.Series
+	s.all.Uncounted.Add(summary.Uncounted)
+	s.all.Copies.Add(summary.Copies)
+}
+
+// Trial checks the monitoring as of end, and returns the sums. Call it only once.
+func (s *Survey) Trial(ctx context.Context, end time.Time, unit string) (Trial, error) {
+	m := s.meter
+	sums := s.sums
+	all := s.all
+	namespaces := s.doubts.only
 	classless := m.ClassLabel != "" && len(sums) > 0 &&
 		!slices.ContainsFunc(slices.Collect(maps.Keys(sums)), func(line Line) bool { return line.Class != "" })
 	problems, undiagnosed := m.Problems(ctx, end, all.Series > 0 && !classless)
@@ -83,26 +111,28 @@ func (m *Meter) Try(ctx context.Context, from, end, now time.Time, unit string, 
 		t.Warnings = append(t.Warnings, p.Message)
 	}
 	t.warnIf(undiagnosed != nil, "cannot check the meter's metrics and exporters: %v", undiagnosed)
-	t.Warnings = append(t.Warnings, doubts.warnings(m.Definition, unit)...)
+	t.Warnings = append(t.Warnings, s.doubts.warnings(m.Definition, unit)...)
 	t.warnIf(all.Uncounted.Series > 0, "%s", m.DescribeUncounted(all.Uncounted, unit))
 	t.warnIf(all.Copies.Series > 0, "%s", m.DescribeCopies(all.Copies, unit))
 	return t, nil
 }
 
-// tryHour measures the usage first, so that a mistake in the query is the first error. The
-// summary also has the doubts about exporters.
-func (m *Meter) tryHour(ctx context.Context, w series.Window, sums map[Line]decimal.Decimal) (series.Summary, error) {
+// Hour measures a window on its own, with the doubts about exporters in the summary. It reads the
+// usage first, so that a mistake in the query is the first error.
+func (m *Meter) Hour(ctx context.Context, w series.Window, yield func(*series.Row)) (series.Summary, error) {
 	summary, err := m.Usage(ctx, w, nil, func(row *series.Row) error {
-		line := Line{Namespace: row.Namespace, Class: row.Class}
-		sums[line] = sums[line].Add(row.Total)
+		yield(row)
 		return nil
 	})
-	if err != nil {
-		return summary, err
+	var outages []series.Doubt
+	if err == nil {
+		outages, err = m.Outages(ctx, w)
 	}
-	outages, err := m.Outages(ctx, w)
+	if err != nil {
+		return series.Summary{}, fmt.Errorf("cannot measure hour %s: %w", w.Start.Format(time.RFC3339), err)
+	}
 	summary.Doubts = append(summary.Doubts, outages...)
-	return summary, err
+	return summary, nil
 }
 
 func (t *Trial) warnIf(condition bool, format string, args ...any) {
