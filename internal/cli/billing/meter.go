@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/measure"
-	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
@@ -29,10 +27,9 @@ func newMeterCommand(o *options) *cobra.Command {
 }
 
 type meterTryFlags struct {
+	prometheusFlags
+
 	period, file string
-	prometheus   prometheus.Config
-	headers      []string
-	timeout      time.Duration
 }
 
 func newMeterTryCommand(o *options) *cobra.Command {
@@ -53,43 +50,11 @@ PROMETHEUS_HEADERS and PROMETHEUS_SIGV4_REGION. PROMETHEUS_BEARER_TOKEN holds a 
 	flags := cmd.Flags()
 	flags.StringVar(&f.period, "period", "", "The `PERIOD` to measure: 2027-01-15T09, 2027-01-15, 2027-01, this-month or last-month")
 	flags.StringVarP(&f.file, "filename", "f", "", "The `FILE` with CustomMeters, or - for standard input")
-	flags.StringVar(&f.prometheus.URL, "prometheus-url", "", "The `URL` of Prometheus")
-	flags.StringVar(&f.prometheus.TokenFile, "prometheus-token-file", "", "A `FILE` with a bearer token")
-	flags.StringVar(&f.prometheus.CAFile, "prometheus-ca-file", "", "A `FILE` with the PEM certificates to trust")
-	flags.StringVar(&f.prometheus.SigV4Region, "prometheus-sigv4-region", "", "The AWS `REGION` for which to sign requests, with AWS's default credentials")
-	flags.StringArrayVar(&f.headers, "prometheus-header", nil, "A `HEADER` to send, as 'Name: value'; can be repeated")
-	flags.DurationVar(&f.timeout, "prometheus-timeout", prometheus.DefaultTimeout, "The time limit for one query")
+	f.add(flags)
 	// Both exist.
 	_ = cmd.MarkFlagRequired("period")
 	_ = cmd.MarkFlagRequired("filename")
 	return cmd
-}
-
-// client combines the flags with the environment. Its errors are usage errors.
-func (f *meterTryFlags) client(getenv func(string) string) (*prometheus.Client, error) {
-	c := prometheus.FromEnvironment(getenv)
-	c.URL = cmp.Or(f.prometheus.URL, c.URL)
-	c.CAFile = cmp.Or(f.prometheus.CAFile, c.CAFile)
-	c.SigV4Region = cmp.Or(f.prometheus.SigV4Region, c.SigV4Region)
-	c.Local = true
-	if f.prometheus.TokenFile != "" {
-		c.Token = ""
-		c.TokenFile = f.prometheus.TokenFile
-	}
-	if len(f.headers) > 0 {
-		c.Headers = strings.Join(f.headers, "\n") + "\n"
-	}
-	switch {
-	case c.URL == "":
-		return nil, bill.Invalidf("pass --prometheus-url or set PROMETHEUS_URL, for example to http://localhost:9090 after kubectl port-forward")
-	case f.timeout <= 0:
-		return nil, bill.Invalidf("invalid --prometheus-timeout %s: use a duration such as 90s", f.timeout)
-	}
-	client, err := prometheus.New(c)
-	if err != nil {
-		return nil, bill.Invalidf("invalid Prometheus flags or variables: %w", err)
-	}
-	return client, nil
 }
 
 // meterTrials is the output of meter try.
