@@ -81,7 +81,8 @@ func TestConformanceSharedPlatform(t *testing.T) {
 	bill(t, "shared-platform", month.From, sharedPlatform, "bakery 293.58 CHF", "dairy 264.22 CHF")
 }
 
-// bill applies a price list at start, collects and charges the rest of the month, and compares the statements.
+// bill applies a price list at start, collects and charges the rest of the month, and compares the
+// statements with want and with those of a preview.
 func bill(t *testing.T, list string, start time.Time, usage func(*scraped), want ...string) {
 	var series scraped
 	series.state("up", "", always, 1)
@@ -107,6 +108,8 @@ func bill(t *testing.T, list string, start time.Time, usage func(*scraped), want
 	if diff := cmp.Diff(want, got); diff != "" || len(result.Warnings) > 0 {
 		t.Errorf("warnings: %v; statements: -want, +got:\n%s", result.Warnings, diff)
 	}
+
+	c.comparePreview(list, result.Statements)
 
 	settings, err := audit.FromEnvironment(c.environment(""))
 	c.must(err)
@@ -157,9 +160,7 @@ func (c cluster) apply(list string) {
 			Spec:       v1alpha1.CostJobSpec{Type: kind, Interval: metav1.Duration{Duration: time.Hour}},
 		})
 	}
-	files, err := filepath.Glob("../../examples/price-lists/" + list + "/*.yaml")
-	c.must(err)
-	for _, file := range files {
+	for _, file := range c.files(list) {
 		text, err := os.ReadFile(file)
 		c.must(err)
 		for decoder := kyaml.NewYAMLToJSONDecoder(strings.NewReader(string(text))); ; {
@@ -172,6 +173,17 @@ func (c cluster) apply(list string) {
 			c.create(o)
 		}
 	}
+}
+
+// files returns the manifests of a list in examples/price-lists or in testdata.
+func (c cluster) files(list string) []string {
+	dir := "../../examples/price-lists/" + list
+	if strings.HasPrefix(list, "testdata/") {
+		dir = list
+	}
+	files, err := filepath.Glob(dir + "/*.yaml")
+	c.must(err)
+	return files
 }
 
 // reconcile does what the controller would have done at the start.

@@ -13,6 +13,8 @@
 //	ContractChange  rerate                 to the cut-offs    current
 //	OfAccount       explain                all                current
 //
+// [Plain] has the same inputs as values, for kubectl finops preview, which has no database.
+//
 // A closed month always has the accounts that its close recorded. Estimate, Close and OfAccount
 // first settle again the closed months that have changed, because those can draw on the same
 // prepaid credits.

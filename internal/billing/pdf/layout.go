@@ -62,6 +62,11 @@ func letterhead(s *statement.Statement) []row {
 	if s.Number == "" {
 		headline = "DRAFT statement"
 	}
+	period := s.Period.Period()
+	if s.Preview != nil {
+		period = s.Preview.Period
+		headline += priceMark(s)
+	}
 	issued := "Not issued"
 	if s.ClosedAt != nil {
 		issued = s.ClosedAt.UTC().Format("2 Jan 2006")
@@ -74,7 +79,7 @@ func letterhead(s *statement.Statement) []row {
 	return slices.Concat(
 		rowsOf(body.with(titleStyle, headline)), gap(14*pt), rowsOf(issuer, customer), gap(16*pt), rule(hairline), space(2*pt),
 		rowsOf(fact(0, bodyWidth*3/10, "Number", cmp.Or(string(s.Number), "None: this is a draft")), fact(bodyWidth*3/10, bodyWidth/5, "Date", issued),
-			fact(half, bodyWidth/5, "Billing period", statement.Dates(s.Period.Start(), s.Period.End())), total),
+			fact(half, bodyWidth/5, "Billing period", statement.Dates(period.From, period.To)), total),
 		space(4*pt), rule(hairline), gap(14*pt))
 }
 
@@ -253,12 +258,16 @@ const closingNote = "This statement does not include tax, and is not a tax invoi
 
 const draftNote = "This draft is not a request for payment. It has only final charges, and can change until the month is closed."
 
+const previewNote = "This draft is not a request for payment. It is a preview from the data in Prometheus, and nothing was charged."
+
 const escapeNote = "A character that this document's font does not have is shown as its Unicode code point, in the form [U+…]. " +
 	"The statement's JSON and CSV have the original text."
 
 func closingNotes(s *statement.Statement) cell {
 	notes := body.with(noteStyle, closingNote)
-	if s.Number == "" {
+	if s.Preview != nil {
+		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, previewNote})
+	} else if s.Number == "" {
 		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, draftNote})
 	}
 	if len(Escapes(s)) > 0 {

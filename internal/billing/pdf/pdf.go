@@ -139,9 +139,17 @@ func draftName(s *statement.Statement) string {
 // title marks a statement without a number as a draft.
 func title(s *statement.Statement) string {
 	if s.Number == "" {
-		return "DRAFT statement for " + s.Addressee()
+		return "DRAFT statement" + priceMark(s) + " for " + s.Addressee()
 	}
 	return "Statement " + string(s.Number)
+}
+
+// priceMark returns the words that a title gets if the prices are examples.
+func priceMark(s *statement.Statement) string {
+	if s.Preview != nil && s.Preview.ExamplePrices {
+		return " at example prices"
+	}
+	return ""
 }
 
 // A document draws rows.

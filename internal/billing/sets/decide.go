@@ -1,6 +1,7 @@
 package sets
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,6 +18,9 @@ import (
 
 // A Write creates (no Before), deletes (no After) or patches a Subscription.
 type Write struct{ Before, After *v1alpha1.Subscription }
+
+// Object returns the Subscription that is written.
+func (w Write) Object() *v1alpha1.Subscription { return cmp.Or(w.After, w.Before) }
 
 // A Plan is what a set has to write, and the state that it found.
 type Plan struct {

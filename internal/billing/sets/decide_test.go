@@ -72,7 +72,7 @@ func newSet(name string, created time.Time) v1alpha1.SubscriptionSet {
 func describe(p Plan) []string {
 	var lines []string
 	for _, w := range p.Writes {
-		verb, s := "patch", stdcmp.Or(w.After, w.Before)
+		verb, s := "patch", w.Object()
 		switch {
 		case w.After == nil:
 			lines = append(lines, "delete "+s.Name)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -29,6 +30,15 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 	if err != nil {
 		return err
 	}
+	if err := d.setDetails(prices, meters, drawn); err != nil {
+		return err
+	}
+	return addReasons(ctx, snap, d.statements)
+}
+
+// setDetails sets the details that need no further reads. drawn is what earlier statements took
+// from the credits; it adds the draft's own draws.
+func (d *draft) setDetails(prices priceList, meters meterLabels, drawn contract.Balances) (err error) {
 	for key, amount := range settlement.Draws(adjustmentLines(d.contracted.rows)) {
 		drawn[key] += amount
 	}
@@ -59,7 +69,7 @@ func (d *draft) addDetails(ctx context.Context, snap *store.Snapshot) error {
 			}
 		}
 	}
-	return addReasons(ctx, snap, d.statements)
+	return nil
 }
 
 // contractDetails returns the details of a contract line. They include the figures of a pool only

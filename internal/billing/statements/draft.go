@@ -8,6 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -103,7 +104,12 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 		return err
 	}
 	d.noteIdle(settled.Result)
-	d.noteContracts(settled.Result)
+	return d.buildStatements(ctx, settled.Result)
+}
+
+// buildStatements sets the contract lines and the statements of a settlement.
+func (d *draft) buildStatements(ctx context.Context, settled settlement.Result) error {
+	d.noteContracts(settled)
 	entries, err := d.entries(ctx, settled.Lines, d.Month)
 	if err != nil {
 		return err

@@ -56,6 +56,16 @@ func readPrices(ctx context.Context, snap *store.Snapshot, charges []chargeSum, 
 	if err != nil {
 		return priceList{}, err
 	}
+	list := newPriceList(charges, assumedCurrency)
+	if list.perMonth, err = list.readPerMonth(ctx, snap); err != nil {
+		return priceList{}, err
+	}
+	list.fees, err = readFees(ctx, snap)
+	return list, err
+}
+
+// newPriceList returns a list without fees and perMonth.
+func newPriceList(charges []chargeSum, assumedCurrency string) priceList {
 	list := priceList{prices: make(map[chargeKey][]statement.Price, len(charges))}
 	for i := range charges {
 		c := &charges[i]
@@ -66,11 +76,7 @@ func readPrices(ctx context.Context, snap *store.Snapshot, charges []chargeSum, 
 		key := chargeKey{l.UID, l.Period, l.Currency, l.Meter}
 		list.prices[key] = addPrice(list.prices[key], c)
 	}
-	if list.perMonth, err = list.readPerMonth(ctx, snap); err != nil {
-		return priceList{}, err
-	}
-	list.fees, err = readFees(ctx, snap)
-	return list, err
+	return list
 }
 
 // readPerMonth reads one charge per price of a custom meter, because sums do not name their PriceBook.

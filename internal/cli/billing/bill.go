@@ -212,15 +212,7 @@ func groupedResult(b api.Groups, keys []bill.Key) result {
 	groups := b.Items
 	return result{
 		value: listDocument[bill.Group]{head: b.Summary, items: groups},
-		table: withSummary(b.Summary, func(w io.Writer) {
-			rows := largestFirst(keys, groups, func(g bill.Group) (map[bill.Key]string, bill.Sums) { return g.Keys, g.Total })
-			keyTable(keys, "AMOUNT").Stream(w, func(row func(...any)) {
-				for g := range rows {
-					row(append(keyLabels(keys, g.Keys, b.Name(g.Keys[bill.BySubscription])), g.Total)...)
-				}
-				row(append(totalLabel(len(keys)), b.Total)...)
-			})
-		}),
+		table: withSummary(b.Summary, func(w io.Writer) { writeGroups(w, b, keys) }),
 		csv: func(w *csvWriter) {
 			w.row(append(cellsOf(keys), "currency", "total")...)
 			for g := range groups {
@@ -230,6 +222,16 @@ func groupedResult(b api.Groups, keys []bill.Key) result {
 			}
 		},
 	}
+}
+
+func writeGroups(w io.Writer, b api.Groups, keys []bill.Key) {
+	rows := largestFirst(keys, b.Items, func(g bill.Group) (map[bill.Key]string, bill.Sums) { return g.Keys, g.Total })
+	keyTable(keys, "AMOUNT").Stream(w, func(row func(...any)) {
+		for g := range rows {
+			row(append(keyLabels(keys, g.Keys, b.Name(g.Keys[bill.BySubscription])), g.Total)...)
+		}
+		row(append(totalLabel(len(keys)), b.Total)...)
+	})
 }
 
 // trendResult is groupedResult for the key month alone. Its table also has the months without amounts.

@@ -7,6 +7,7 @@ import (
 func commands(o *options) []*cobra.Command {
 	return []*cobra.Command{
 		// Reports.
+		newPreviewCommand(o),
 		newBillCommand(o),
 		newDiffCommand(o),
 		newUnbilledCommand(o),

@@ -42,7 +42,7 @@ func (o *options) addFlags(root *cobra.Command) {
 	flags.StringSliceVarP(&o.namespaces, "namespace", "n", nil, "Show only these namespaces: `NS[,NS]`")
 	flags.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "Show all namespaces (the default with --database)")
 	o.output = outputTable
-	flags.VarP(lowercase(&o.output), "output", "o", "Output `FORMAT`: table, json, yaml or csv; statements and close --dry-run also have pdf")
+	flags.VarP(lowercase(&o.output), "output", "o", "Output `FORMAT`: table, json, yaml or csv; preview, statements and close --dry-run also have pdf")
 	flags.DurationVar(&o.clockOffset, "clock-offset", 0, "Offset added to the clock, as on the provider; for tests only")
 	flags.BoolVar(&o.database, "database", false, "Connect to the PostgreSQL database in POSTGRES_CONNECTION_STRING instead of the billing API")
 }

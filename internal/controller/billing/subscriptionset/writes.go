@@ -1,7 +1,6 @@
 package subscriptionset
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -25,7 +24,7 @@ func perform(ctx context.Context, c client.Writer, writes []sets.Write) []error 
 	for i, w := range writes {
 		group.Go(func() error {
 			if err := send(ctx, c, w); !kerrors.IsConflict(err) && !kerrors.IsNotFound(err) && !kerrors.IsAlreadyExists(err) {
-				errs[i] = errors.Wrapf(err, "cannot write subscription %s", client.ObjectKeyFromObject(cmp.Or(w.After, w.Before)))
+				errs[i] = errors.Wrapf(err, "cannot write subscription %s", client.ObjectKeyFromObject(w.Object()))
 			}
 			return nil
 		})

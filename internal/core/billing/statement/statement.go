@@ -76,9 +76,17 @@ type Statement struct {
 	IssuerDetails IssuerDetails `json:"issuerDetails,omitzero"`
 	Steps         []Step        `json:"steps,omitempty"` // In the order of the settlement; see [Statement.Describe].
 
+	Preview *Preview `json:"-"` // Set only in the drafts of kubectl finops preview.
+
 	Serial  int64        `json:"-"`
 	Digits  int          `json:"-"` // Decimals of the minor unit.
 	Rounded money.Micros `json:"-"`
+}
+
+// A Preview describes a draft that was computed from Prometheus, without recorded charges.
+type Preview struct {
+	Period        bill.Period // The part of the month that it covers.
+	ExamplePrices bool
 }
 
 // A LineKey identifies a line within a statement.
