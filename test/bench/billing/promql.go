@@ -94,30 +94,9 @@ func queryCosts(ctx context.Context, server string) (map[string]float64, error) 
 	return costs, nil
 }
 
-// host lets promtest run outside a test. A failure is a panic, which startPrometheus recovers.
-type host struct {
-	*fixture
-
-	context func() context.Context
-}
-
-type fatal struct{ err error }
-
-func (h host) Cleanup(f func())                { h.Env.Cleanup(f) }
-func (h host) Context() context.Context        { return h.context() }
-func (h host) TempDir() string                 { return h.Dir }
-func (host) Helper()                           {}
-func (host) Fatalf(format string, args ...any) { panic(fatal{fmt.Errorf(format, args...)}) }
-
-func (f *fixture) startPrometheus(ctx context.Context) (_ *promtest.Server, err error) {
-	defer func() {
-		switch failure := recover().(type) {
-		case nil:
-		case fatal:
-			err = failure.err
-		default:
-			panic(failure)
-		}
-	}()
-	return promtest.Start(host{f, func() context.Context { return ctx }}, "--storage.tsdb.retention.time=10y", "--query.timeout=10m"), nil
+func (f *fixture) startPrometheus(ctx context.Context) (server *promtest.Server, _ error) {
+	err := f.WithPromtest(ctx, func(t promtest.T) {
+		server = promtest.Start(t, "--storage.tsdb.retention.time=10y", "--query.timeout=10m")
+	})
+	return server, err
 }

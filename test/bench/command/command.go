@@ -31,6 +31,7 @@ func goals() []bench.Goal {
 	return slices.Concat[[]bench.Goal](
 		collect.Goals(),
 		meters.Goals(),
+		meters.PreviewGoals(),
 		charging.Goals(),
 		billing.Goals(),
 		lifecycle.Goals(),

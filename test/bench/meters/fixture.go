@@ -35,35 +35,6 @@ type fixture struct {
 	pods       int
 }
 
-// host lets promtest run outside a test. A failure is a panic, which try recovers.
-type host struct {
-	*runner.Runner
-
-	context func() context.Context
-}
-
-type fatal struct{ err error }
-
-func (h host) Cleanup(f func())                { h.Env.Cleanup(f) }
-func (h host) Context() context.Context        { return h.context() }
-func (h host) TempDir() string                 { return h.Dir }
-func (host) Helper()                           {}
-func (host) Fatalf(format string, args ...any) { panic(fatal{fmt.Errorf(format, args...)}) }
-
-func (f *fixture) try(ctx context.Context, do func(promtest.T)) (err error) {
-	defer func() {
-		switch failure := recover().(type) {
-		case nil:
-		case fatal:
-			err = failure.err
-		default:
-			panic(failure)
-		}
-	}()
-	do(host{f.Runner, func() context.Context { return ctx }})
-	return nil
-}
-
 func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	r, err := runner.New(ctx, env, "meters")
 	if err != nil {
@@ -82,7 +53,7 @@ func newFixture(ctx context.Context, env *bench.Env) (*fixture, error) {
 	if f.kubeconfig, err = r.Kubeconfig(api.URL()); err != nil {
 		return nil, err
 	}
-	return f, f.try(ctx, func(t promtest.T) {
+	return f, f.WithPromtest(ctx, func(t promtest.T) {
 		f.prometheus = promtest.Start(t, "--query.timeout=10m")
 		f.load(t)
 	})

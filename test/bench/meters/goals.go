@@ -1,5 +1,5 @@
-// Package meters benchmarks the collector of custom meters, from the queries to a real
-// Prometheus to the commit in PostgreSQL.
+// Package meters benchmarks what reads custom meters from a real Prometheus: the collector, up
+// to the commit in PostgreSQL, and kubectl finops preview.
 package meters
 
 import (

@@ -5,12 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
-	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -26,16 +20,13 @@ type result struct {
 	rowBytes    int64
 }
 
-type request struct {
-	method, uri string
-	header      http.Header
-	form        []byte
-}
-
 // compare records the collector's queries, and then alternates it with the baseline. It
 // keeps the faster time of each, and the higher memory.
 func (f *fixture) compare(ctx context.Context, kind meter.Kind) (*result, error) {
-	requests, err := f.record(ctx, kind)
+	requests, err := record(f.prometheus.URL, func(proxy string) error {
+		_, err := f.collect(ctx, kind, proxy)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +36,7 @@ func (f *fixture) compare(ctx context.Context, kind meter.Kind) (*result, error)
 		if err != nil {
 			return nil, err
 		}
-		if r.fetch, err = f.download(ctx, requests); err != nil {
+		if r.fetch, err = download(ctx, f.prometheus.URL, requests, 1); err != nil {
 			return nil, err
 		}
 		if best != nil {
@@ -58,49 +49,6 @@ func (f *fixture) compare(ctx context.Context, kind meter.Kind) (*result, error)
 		best = r
 	}
 	return best, nil
-}
-
-func (f *fixture) record(ctx context.Context, kind meter.Kind) (requests []request, _ error) {
-	target, err := url.Parse(f.prometheus.URL)
-	if err != nil {
-		return nil, err
-	}
-	var mutex sync.Mutex
-	proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
-		form, _ := io.ReadAll(r.Out.Body) // A short body fails the request.
-		r.Out.Body = io.NopCloser(bytes.NewReader(form))
-		r.SetURL(target)
-		mutex.Lock()
-		defer mutex.Unlock()
-		requests = append(requests, request{method: r.In.Method, uri: r.In.RequestURI, header: r.In.Header.Clone(), form: form})
-	}})
-	_, err = f.collect(ctx, kind, proxy.URL)
-	proxy.Close()
-	return requests, err
-}
-
-// download sends the requests and discards the responses without parsing them.
-func (f *fixture) download(ctx context.Context, requests []request) (time.Duration, error) {
-	start := time.Now()
-	for _, r := range requests {
-		again, err := http.NewRequestWithContext(ctx, r.method, f.prometheus.URL+r.uri, bytes.NewReader(r.form))
-		if err != nil {
-			return 0, err
-		}
-		again.Header = r.header
-		response, err := http.DefaultClient.Do(again)
-		if err != nil {
-			return 0, err
-		}
-		_, err = io.Copy(io.Discard, response.Body)
-		if err := errors.Join(err, response.Body.Close()); err != nil {
-			return 0, err
-		}
-		if response.StatusCode != http.StatusOK {
-			return 0, fmt.Errorf("cannot repeat a query: %s", response.Status)
-		}
-	}
-	return time.Since(start), nil
 }
 
 // collect runs the collector on a new database, and then copies its rows.
