@@ -23,7 +23,7 @@ const (
 	maxSelectorBytes = 8 << 10
 )
 
-// counterUsage measures a Counter, less its subtractQuery.
+// counterUsage measures a Counter, less its subtractQuery and raised to its minimumQuery.
 func (m *Meter) counterUsage(ctx context.Context, w series.Window, carried map[series.Key]decimal.Decimal, yield func(*series.Row) error) (series.Summary, error) {
 	counters, closeSpool, err := m.readCounters(ctx, w, "query", m.Query)
 	if err != nil {
@@ -35,15 +35,37 @@ func (m *Meter) counterUsage(ctx context.Context, w series.Window, carried map[s
 			return series.Summary{}, err
 		}
 	}
-	if m.SubtractQuery == "" {
-		return counters.Rows(yield)
+	counted := counters.Rows
+	if m.SubtractQuery != "" {
+		subtracted, closeSpool, err := m.readCounters(ctx, w, "subtractQuery", m.SubtractQuery)
+		if err != nil {
+			return series.Summary{}, err
+		}
+		defer closeSpool()
+		counted = func(yield func(*series.Row) error) (series.Summary, error) {
+			return counters.RowsLess(subtracted, yield)
+		}
 	}
-	subtracted, closeSpool, err := m.readCounters(ctx, w, "subtractQuery", m.SubtractQuery)
+	if m.MinimumQuery == "" {
+		return counted(yield)
+	}
+
+	samples, err := spool.New(spoolBuffer)
 	if err != nil {
 		return series.Summary{}, err
 	}
-	defer closeSpool()
-	return counters.RowsLess(subtracted, yield)
+	defer samples.Close()
+	read := func(w series.Window, add func(*series.Series) error) error {
+		return m.each(ctx, "minimumQuery", eachMinute(m.MinimumQuery, w), add)
+	}
+	minimums := series.NewMinimums(m.Definition, counters, samples)
+	if err := read(w, minimums.Add); err != nil {
+		return series.Summary{}, err
+	}
+	if err := minimums.Earlier(read); err != nil {
+		return series.Summary{}, err
+	}
+	return minimums.Rows(counted, yield)
 }
 
 // A counterReader reads the samples of one selector for a window.
@@ -147,23 +169,30 @@ func (r *counterReader) searchEarlier(ctx context.Context, s series.Selector) er
 	return nil
 }
 
-// SampleCounts returns how many samples Prometheus has of a Counter in each hour from first
-// to last, by Unix time. A count that has grown reveals late samples. It returns nil if the
-// selector has no metric name, because Prometheus cannot count such series together.
+// SampleCounts returns how many samples Prometheus has of a Counter and of the metrics of its
+// minimum in each hour from first to last, by Unix time. A count that has grown reveals late samples.
+// It returns nil if a selector has no metric name, because Prometheus cannot count such series together.
 func (m *Meter) SampleCounts(ctx context.Context, first, last time.Time) (map[int64]int64, error) {
-	selector, err := series.ParseSelector(m.Query)
-	if err != nil {
+	if _, err := series.ParseSelector(m.Query); err != nil {
 		return nil, fmt.Errorf("spec.prometheus.query: %w", err)
 	}
-	if selector.Metric() == "" {
-		return nil, nil //nolint:nilnil // Nil means that the counts are unknown.
-	}
 	counts := map[int64]int64{}
-	q := prometheus.Query{Expr: "sum(count_over_time(" + selector.String() + "[1h]))", Start: first.Add(hour.Length), End: last.Add(hour.Length), Step: hour.Length, Unmerged: true}
-	return counts, m.each(ctx, "query", q, func(s *series.Series) error {
-		for _, sample := range s.Samples {
-			counts[time.UnixMilli(sample.At).Add(-hour.Length).Unix()] = sample.Value.Rat().Num().Int64()
+	field := "query"
+	for _, selector := range m.Sources() {
+		if selector.Metric() == "" {
+			return nil, nil //nolint:nilnil // Nil means that the counts are unknown.
 		}
-		return nil
-	})
+		q := prometheus.Query{Expr: "sum(count_over_time(" + selector.String() + "[1h]))", Start: first.Add(hour.Length), End: last.Add(hour.Length), Step: hour.Length, Unmerged: true}
+		err := m.each(ctx, field, q, func(s *series.Series) error {
+			for _, sample := range s.Samples {
+				counts[time.UnixMilli(sample.At).Add(-hour.Length).Unix()] += sample.Value.Rat().Num().Int64()
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		field = "minimumQuery"
+	}
+	return counts, nil
 }

@@ -49,16 +49,14 @@ func (m *Meter) Usage(ctx context.Context, w series.Window, carried map[series.K
 	defer samples.Close()
 
 	gauges := series.NewGauges(m.Definition, w, samples)
-	q := eachMinute(m.Query, w)
-	q.Limit = meter.MaxSeries
-	if err := m.each(ctx, "query", q, gauges.Add); err != nil {
+	if err := m.each(ctx, "query", eachMinute(m.Query, w), gauges.Add); err != nil {
 		return series.Summary{}, err
 	}
 	return gauges.Rows(yield)
 }
 
 func eachMinute(expr string, w series.Window) prometheus.Query {
-	return prometheus.Query{Expr: expr, Start: w.Start.Add(time.Minute), End: w.End(), Step: time.Minute}
+	return prometheus.Query{Expr: expr, Start: w.Start.Add(time.Minute), End: w.End(), Step: time.Minute, Limit: meter.MaxSeries}
 }
 
 func (m *Meter) each(ctx context.Context, field string, q prometheus.Query, visit func(*series.Series) error) error {

@@ -18,13 +18,19 @@ func MeterDefinition(p *v1alpha1.PrometheusSource) (*series.Definition, error) {
 	d := &series.Definition{
 		Kind: meter.Kind(p.Type), Query: p.Query, ClassLabel: p.ClassLabel,
 		HealthQuery: p.HealthQuery, StartTimeQuery: p.StartTimeQuery, IgnoreLabels: p.IgnoreLabels,
-		DistinctLabels: p.DistinctLabels, NamespaceLabel: p.NamespaceLabel, SubtractQuery: p.SubtractQuery,
+		DistinctLabels: p.DistinctLabels, NamespaceLabel: p.NamespaceLabel, SubtractQuery: p.SubtractQuery, MinimumQuery: p.MinimumQuery,
 	}
 	if d.Kind != meter.Gauge && d.Kind != meter.Counter {
 		return nil, fmt.Errorf("spec.prometheus.type must be Gauge or Counter, not %.40q", p.Type)
 	}
 	if p.SubtractQuery != "" && strings.TrimSpace(p.SubtractQuery) == strings.TrimSpace(p.Query) {
 		return nil, errors.New("spec.prometheus.subtractQuery must differ from query, or nothing is billed")
+	}
+	if p.MinimumQuery != "" && d.Kind != meter.Counter {
+		return nil, errors.New("minimumQuery needs the type Counter; take the maximum in a Gauge's query instead")
+	}
+	if p.MinimumQuery != "" && strings.TrimSpace(p.MinimumQuery) == strings.TrimSpace(p.Query) {
+		return nil, errors.New("spec.prometheus.minimumQuery must differ from query: it is an amount per second, not a total")
 	}
 	for _, label := range p.DistinctLabels {
 		if slices.Contains(p.IgnoreLabels, label) {

@@ -68,6 +68,8 @@ storage   TOTAL                      3   KiB-Hours
 		"Distinct":     {"Gauge,", "Counter, distinctLabels: [a b],", "", exitUsage, `spec.prometheus.distinctLabels: "a b" is not`},
 		"NoCounter":    {"Gauge,", "Gauge, distinctLabels: [job],", "", exitUsage, "distinctLabels needs the type Counter"},
 		"BothLists":    {"Gauge,", "Counter, distinctLabels: [a], ignoreLabels: [a],", "", exitUsage, `"a" is also in ignoreLabels`},
+		"GaugeMinimum": {"Gauge,", "Gauge, minimumQuery: least,", "", exitUsage, "minimumQuery needs the type Counter"},
+		"TotalMinimum": {"Gauge,", "Counter, minimumQuery: disk,", "", exitUsage, "minimumQuery must differ from query"},
 		"SubtractsAll": {"Gauge,", "Counter, subtractQuery: disk,", "", exitUsage, "subtractQuery must differ from query"},
 		"Misspelt":     {"classLabel", "classlabel", "", exitUsage, `unknown field "spec.prometheus.classlabel"`},
 		"Number":       {`"1024"`, "1024", "", exitUsage, "quote numbers"},

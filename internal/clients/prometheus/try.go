@@ -72,7 +72,33 @@ func (c *Client) Try(ctx context.Context, d *series.Definition, at time.Time) Tr
 			return t.failed(q.field, err)
 		}
 	}
+	if d.MinimumQuery != "" {
+		if rejected := c.tryMinimum(ctx, d, at, &t); rejected.Finding != "" {
+			return rejected
+		}
+	}
 	return t.judge(d, healthy)
+}
+
+// tryMinimum returns a Trial with a Finding if no series of the minimum can be billed. An empty
+// minimum is valid. It sets t.Invalid unless that is set.
+func (c *Client) tryMinimum(ctx context.Context, d *series.Definition, at time.Time, t *Trial) Trial {
+	gauge := *d
+	gauge.Kind = meter.Gauge
+	gauge.Query = d.MinimumQuery
+	var least Trial
+	if err := c.tryResult(ctx, &gauge, at, &least); err != nil {
+		return t.failed("minimumQuery", err)
+	}
+	t.Invalid = cmp.Or(t.Invalid, least.Invalid)
+	switch {
+	case least.Series == 0:
+	case least.WithoutNamespace == least.Series:
+		return t.with(MissingNamespace, "no series of spec.prometheus.minimumQuery has the label %s; keep it, as in sum by (%[1]s, pod) (...)", d.Owner())
+	case least.WithoutClass == least.Series:
+		return t.with(MissingClass, "no series of spec.prometheus.minimumQuery has the label %s; keep it in that query", d.ClassLabel)
+	}
+	return Trial{}
 }
 
 type fieldQuery struct{ field, expr string }

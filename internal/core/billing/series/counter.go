@@ -218,10 +218,7 @@ func (c *Counters) Carry(k Key, amount decimal.Decimal) error {
 // Rows calls yield with the rows that have usage, in the order of their keys. The row is
 // reused. Call it once, last.
 func (c *Counters) Rows(yield func(*Row) error) (Summary, error) {
-	c.judgeFirstSamples()
-	c.byID = nil
-	c.tenures.sort()
-	if err := c.mergeUndeclaredCopies(); err != nil {
+	if err := c.prepare(); err != nil {
 		return Summary{}, err
 	}
 	summary, err := rows(&c.table, c.all, func(one *counter) *Key { return one.key }, c.addTo, func(row *Row) error {
@@ -234,6 +231,17 @@ func (c *Counters) Rows(yield func(*Row) error) (Summary, error) {
 	c.bursts.addTo(c.doubts)
 	summary.Doubts = c.doubts.sorted()
 	return summary, nil
+}
+
+// prepare ends the input, after which counters can be walked. It is idempotent.
+func (c *Counters) prepare() error {
+	if c.byID == nil {
+		return nil
+	}
+	c.judgeFirstSamples()
+	c.byID = nil
+	c.tenures.sort()
+	return c.mergeUndeclaredCopies()
 }
 
 func (c *Counters) addTo(one *counter, row *Row) error {

@@ -65,9 +65,17 @@ func (e *expression) next(text string) (rest string) {
 // Selectors returns the selectors in a PromQL expression, each once, without ranges and offsets.
 func Selectors(expr string) []Selector { return scan(expr).selectors }
 
-// rewritesOwner reports whether the query may set the namespace itself, as with label_replace.
+// Sources returns the selectors of the series that can raise the usage: those of the query and
+// of the minimum.
+func (d *Definition) Sources() []Selector {
+	return slices.Concat(Selectors(d.Query), Selectors(d.MinimumQuery))
+}
+
+// rewritesOwner reports whether a query may set the namespace itself, as with label_replace.
 // The labels of the raw series then do not say who is billed.
-func (d *Definition) rewritesOwner() bool { return slices.Contains(scan(d.Query).literals, d.Owner()) }
+func (d *Definition) rewritesOwner(query string) bool {
+	return slices.Contains(scan(query).literals, d.Owner())
+}
 
 // aggregate returns an aggregation of expr by labels.
 func aggregate(operator, expr string, labels ...string) string {

@@ -45,7 +45,7 @@ func (o *Outages) OwnerQueries() (queries []string, from, to time.Time) {
 		first = min(first, out.from)
 		last = max(last, out.to)
 	}
-	for _, whole := range Selectors(e.def.Query) {
+	for _, whole := range e.def.Sources() {
 		for _, s := range whole.Narrowed(labels) {
 			queries = append(queries, aggregate("count", s.String(), jobLabel, instanceLabel, pathLabel, e.def.Owner()))
 		}
@@ -76,7 +76,7 @@ func (o *Outages) SourceQueries() []string {
 		return nil
 	}
 	var queries []string
-	for _, s := range Selectors(o.exporters.def.Query) {
+	for _, s := range o.exporters.def.Sources() {
 		queries = append(queries, aggregate("count", s.String(), jobLabel, instanceLabel, pathLabel))
 	}
 	return queries
@@ -109,7 +109,7 @@ func (x *exporter) exports(ls Labels) bool {
 func (o *Outages) concerns(out outage) bool {
 	d := o.exporters.def
 	return d.HealthQuery != "" || out.exporterKey == exporterKey{} ||
-		out.name == "" && slices.ContainsFunc(Selectors(d.Query), func(s Selector) bool { return s.requires(jobLabel, out.job) })
+		out.name == "" && slices.ContainsFunc(d.Sources(), func(s Selector) bool { return s.requires(jobLabel, out.job) })
 }
 
 // affected returns the namespaces that an outage affects. "" stands for all.
@@ -117,10 +117,14 @@ func (o *Outages) affected(i int) []string {
 	out := o.outages[i]
 	d := o.exporters.def
 	namespaces := slices.DeleteFunc(slices.Sorted(maps.Keys(o.owners[i])), func(name string) bool { return name == "" || !isName(name) })
+	gauge := d.MinimumQuery
+	if d.Kind == meter.Gauge {
+		gauge = d.Query
+	}
 	switch {
 	case len(o.owners[i]) == 0 && o.concerns(out) && (!o.named || !out.observed):
 		return []string{""}
-	case len(o.owners[i]) > 0 && d.Kind == meter.Gauge && (len(namespaces) == 0 || d.rewritesOwner()):
+	case len(o.owners[i]) > 0 && gauge != "" && (len(namespaces) == 0 || d.rewritesOwner(gauge)):
 		return []string{""} // The query can join the series to any namespace.
 	}
 	return namespaces

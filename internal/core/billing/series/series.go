@@ -85,6 +85,7 @@ type Definition struct {
 	DistinctLabels []string
 	NamespaceLabel string // Empty means the constant NamespaceLabel.
 	SubtractQuery  string
+	MinimumQuery   string // Per second, in the unit of the counter.
 }
 
 // Owner returns the label that names the namespace which a series is billed to.

@@ -57,8 +57,15 @@ func (d *Definition) Diagnose(measures bool, query func(expr string) ([]Count, e
 		g.missingMetrics("subtractQuery", Selectors(d.SubtractQuery))
 		g.missingStartTimes(selectors[0])
 	}
-	g.exportedNamespaces(selectors)
-	g.foreignSeries(slices.Concat(selectors, Selectors(d.SubtractQuery)))
+	if measures && d.Kind == meter.Gauge {
+		g.missingPodCgroups(selectors)
+	}
+	if d.MinimumQuery != "" && len(g.ask("count("+d.MinimumQuery+"\n)")) == 0 {
+		g.missingMetrics("minimumQuery", Selectors(d.MinimumQuery))
+	}
+	g.exportedNamespaces(d.Query)
+	g.exportedNamespaces(d.MinimumQuery)
+	g.foreignSeries(slices.Concat(d.Sources(), Selectors(d.SubtractQuery)))
 	if d.Kind == meter.Counter && len(selectors) == 1 {
 		g.shortLives(selectors[0])
 	}
@@ -124,10 +131,29 @@ func (g *diagnosis) missingMetrics(field string, selectors []Selector) {
 		case s.restricts(jobLabel) && !g.exists(s.ofItsJobs()) && !g.exists(Selector{name: upMetric, matchers: s.jobMatchers()}):
 			g.reportf(MetricMissing, "Prometheus has %s, which %s needs, but no target of the selected job%s; correct the job in the meter",
 				printable(s.Metric()), field, g.describeJobs(s))
-		case s.cAdvisor() && s.requires("container", "") && !g.exists(Selector{matchers: append(s.wholeMetric().matchers, podCgroups...)}):
-			g.reportf(MetricMissing, "Prometheus has no series of %s for whole pods, which %s needs; %s", printable(s.Metric()), field, keepPodCgroups)
+		case g.lacksPodCgroups(s):
+			g.reportPodCgroups(field, s)
 		}
 	}
+}
+
+// missingPodCgroups finds a Gauge that measures only its other parts, such as requests, because the
+// series of whole pods are dropped. A query that also reads those of containers has a fallback.
+func (g *diagnosis) missingPodCgroups(selectors []Selector) {
+	for _, s := range selectors {
+		fallback := slices.ContainsFunc(selectors, func(other Selector) bool { return other.cAdvisor() && !other.requires("container", "") })
+		if !fallback && s.Metric() != "" && s.restricts(podLabel) && g.lacksPodCgroups(s) && g.exists(s.wholeMetric()) {
+			g.reportPodCgroups("query", s)
+		}
+	}
+}
+
+func (g *diagnosis) lacksPodCgroups(s Selector) bool {
+	return s.cAdvisor() && s.requires("container", "") && !g.exists(Selector{matchers: append(s.wholeMetric().matchers, podCgroups...)})
+}
+
+func (g *diagnosis) reportPodCgroups(field string, s Selector) {
+	g.reportf(MetricMissing, "Prometheus has no series of %s for whole pods, which %s needs; %s", printable(s.Metric()), field, keepPodCgroups)
 }
 
 var podCgroups = []matcher{{"container", "=", `""`}, {podLabel, "!=", `""`}}
@@ -140,13 +166,13 @@ func (g *diagnosis) missingStartTimes(counter Selector) {
 }
 
 // exportedNamespaces finds an exporter whose own namespace has replaced those of the tenants.
-func (g *diagnosis) exportedNamespaces(selectors []Selector) {
-	if g.Owner() != NamespaceLabel || g.rewritesOwner() {
+func (g *diagnosis) exportedNamespaces(query string) {
+	if g.Owner() != NamespaceLabel || g.rewritesOwner(query) {
 		return
 	}
 	namespaces := map[string]bool{}
 	exported := false
-	for _, s := range selectors {
+	for _, s := range Selectors(query) {
 		for _, c := range g.ask(aggregate("count", s.String(), NamespaceLabel, exportedNamespace)) {
 			namespace := c.Labels.Get(NamespaceLabel)
 			namespaces[namespace] = true

@@ -66,7 +66,7 @@ func (o *Outages) podsOf(out outage, read MinuteReader, from, to int) (map[podKe
 		labels[i] = Label{instanceLabel, instance}
 	}
 	var queries []string
-	for _, whole := range Selectors(e.def.Query) {
+	for _, whole := range e.def.Sources() {
 		if whole.Metric() == upMetric {
 			continue
 		}

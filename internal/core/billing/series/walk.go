@@ -37,6 +37,7 @@ type walk struct {
 	uncounted decimal.Decimal
 	dropped   decimal.Decimal // See [screen].
 	doubts    []Doubt
+	bridge    bridge
 }
 
 // copyState is the last sample of a copy. Its epoch is zero before the first.
@@ -150,9 +151,13 @@ func (w *walk) begin(at int64) {
 }
 
 func (w *walk) count(at int64, amount decimal.Decimal) {
-	if at >= w.start {
-		minute := &w.minutes[(at-w.start)/minuteMillis]
-		*minute = minute.Add(amount)
+	if at < w.start {
+		return
+	}
+	minute := int((at - w.start) / minuteMillis)
+	w.minutes[minute] = w.minutes[minute].Add(amount)
+	if w.epoch > 0 && w.levelAt < w.start-leadMillis {
+		w.bridge = bridge{from: w.levelAt, minute: minute, amount: amount}
 	}
 }
 

@@ -1,0 +1,128 @@
+package series_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+)
+
+// level returns a gauge's samples at the ends of the minutes from first to last.
+func level(first, last int, value string) string {
+	var text strings.Builder
+	for minute := first; minute <= last; minute++ {
+		fmt.Fprintf(&text, " %dm:%s", minute, value)
+	}
+	return text.String()
+}
+
+func TestMinimums(t *testing.T) {
+	const a = "namespace=n,pod=a"
+	const used = a + " -30s:1000 30s:1100 90s:1300" // 100 in the first minute and 200 in the second.
+	cases := map[string]struct {
+		reason                      string
+		meter                       series.Definition
+		minutes                     int
+		counters, subtracted, least []string
+		carried                     int64
+		want                        []string
+		doubt                       string
+		uncounted                   int64
+	}{
+		"Use": {
+			reason:   "The hour's sums are compared, although the minimum is larger in the first and the third minute.",
+			counters: []string{used}, least: []string{a + " 1m:2 3m:2"}, want: []string{"n/a 300: 100 200 0*58"},
+		},
+		"Minimum": {
+			reason:   "The row takes the minutes of the minimum.",
+			counters: []string{used}, least: []string{a + level(1, 60, "0.1")}, want: []string{"n/a 360: 6*60"},
+		},
+		"InProgress": {
+			reason: "Only elapsed minutes are compared.", minutes: 30,
+			counters: []string{used}, least: []string{a + level(1, 60, "0.1")}, want: []string{"n/a 300: 100 200 0*58"},
+		},
+		"PerWorkload": {
+			reason:   "Workloads with only a minimum are billed it, in the order of their keys. Series of one workload are added.",
+			counters: []string{"namespace=n,pod=b -30s:1000 30s:1100", "namespace=n,pod=c -30s:5 30s:5"},
+			least:    []string{"namespace=o 1m:3", "namespace=n,pod=c 1m:1", a + ",container=x 1m:1", a + ",container=y 1m:1", "namespace=n,pod=d 1m:0"},
+			want:     []string{"n/a 120: 120 0*59", "n/b 100: 100 0*59", "n/c 60: 60 0*59", "o 180: 180 0*59"},
+		},
+		"Carried": {
+			reason: "The previous hour's excess is neither compared nor replaced.", carried: 100,
+			counters: []string{used}, least: []string{a + level(1, 60, "0.1")}, want: []string{"n/a 460: 106 6*59"},
+		},
+		"Subtracted": {
+			reason:   "The minimum applies after the subtraction.",
+			counters: []string{used}, subtracted: []string{a + " -30s:0 30s:100 90s:200"}, least: []string{a + " 1m:2"}, want: []string{"n/a 120: 120 0*59"},
+		},
+		"Labels": {
+			reason: "The minimum has the namespace and the class in the same labels as the counter.", meter: series.Definition{NamespaceLabel: "team", ClassLabel: "tier"},
+			counters: []string{"team=t,tier=x -30s:0 30s:100", "team=t,tier=y -30s:0 30s:100"},
+			least:    []string{"namespace=other,team=t,tier=x 1m:1", "team=t,tier=y 1m:2"}, want: []string{"tx 100: 100 0*59", "ty 120: 120 0*59"},
+		},
+		"OtherLabels": {
+			reason:   "A minimum without the pod would be added to the pod's use.",
+			counters: []string{used}, least: []string{"namespace=n 1m:10"}, want: []string{"n/a 300: 100 200 0*58"}, doubt: "n invalid 600",
+		},
+		"Invalid": {
+			reason:   "The other minutes count, and the invalid one is estimated.",
+			counters: []string{used}, least: []string{a + " 1m:10 2m:NaN"}, want: []string{"n/a 600: 600 0*59"}, doubt: "n invalid 600",
+		},
+		"Gap": {
+			reason:   "The two hours that the gap reaches into have billed 7200 of its 9000. The hour before them does not count.",
+			counters: []string{a + " -90m:1000 30s:10000 90s:10060"}, least: []string{a + level(-179, 2, "1")},
+			want: []string{"n/a 1860: 1800 60 0*58"}, uncounted: 7200,
+		},
+		"CoveredGap": {
+			reason:   "No more than the increase over the gap is deducted.",
+			counters: []string{a + " -90m:1000 30s:5000 90s:5200"}, least: []string{a + level(-179, 2, "1")},
+			want: []string{"n/a 200: 0 200 0*58"}, uncounted: 4000,
+		},
+		"GapWithoutMinimum": {
+			reason:   "Nothing was billed during the gap.",
+			counters: []string{a + " -90m:1000 30s:5000 90s:5200"}, least: []string{a + level(1, 2, "1")}, want: []string{"n/a 4200: 4000 200 0*58"},
+		},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			d := tc.meter
+			d.Query = "used"
+			w := wholeHour(0)
+			if tc.minutes > 0 {
+				w.Minutes = tc.minutes
+			}
+			counters, err := read(t, d, w, parse(t, tc.counters...), nil)
+			must(t, err)
+			must(t, counters.Carry(series.Key{Namespace: "n", Pod: "a"}, decimal.FromInt(tc.carried)))
+			subtracted, err := read(t, d, w, parse(t, tc.subtracted...), nil)
+			must(t, err)
+
+			evaluate := func(w series.Window, add func(*series.Series) error) error {
+				return each(parse(t, tc.least...), w.Start.Add(time.Minute), w.End(), add)
+			}
+			minimums := series.NewMinimums(&d, counters, &memorySpool{})
+			must(t, evaluate(w, minimums.Add))
+			must(t, minimums.Earlier(evaluate))
+			var got, doubts []string
+			summary, err := minimums.Rows(func(yield func(*series.Row) error) (series.Summary, error) {
+				return counters.RowsLess(subtracted, yield)
+			}, collect(&got))
+			must(t, err)
+
+			if diff := cmp.Diff(tc.want, got); diff != "" {
+				t.Errorf("%s\n-want, +got:\n%s", tc.reason, diff)
+			}
+			for _, d := range summary.Doubts {
+				doubts = append(doubts, fmt.Sprint(d.Namespace, " ", d.Cause, " ", d.AtStake))
+			}
+			if strings.Join(doubts, ",") != tc.doubt || !summary.Uncounted.Amount.Equal(decimal.FromInt(tc.uncounted)) || summary.Rows != int64(len(tc.want)) {
+				t.Errorf("got %+v, want the doubt %q and %d uncounted", summary, tc.doubt, tc.uncounted)
+			}
+		})
+	}
+}
