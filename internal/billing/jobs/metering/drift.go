@@ -20,7 +20,7 @@ type drift struct {
 
 type drifts map[series.Key]drift
 
-// A gauge's difference is rounding if it is this many times smaller than the value. Prometheus
+// The difference of a gauge or a minimum is rounding if it is this many times smaller than the value. Prometheus
 // adds floating-point numbers in no fixed order.
 var gaugePrecision = decimal.FromInt(1_000_000_000)
 
@@ -61,6 +61,9 @@ func (m *meterRun) driftsOf(ctx context.Context, h time.Time) (drifts, error) {
 		all[row.Key] = d
 		if gauge && isRounding(d.total, row.Total) {
 			delete(all, row.Key)
+		}
+		if m.meter.MinimumQuery != "" && isRounding(d.total, row.Total) {
+			all[row.Key] = drift{carried: d.carried}
 		}
 		return nil
 	})

@@ -58,6 +58,7 @@ func TestRuns(t *testing.T) {
 		"HoldKeepsItsDivisor": testHoldKeepsItsDivisor, "HoldSurvivesLostData": testHoldSurvivesLostData, "HoldOfFailingMeter": testHoldOfFailingMeter,
 		"HeldCounter": testHeldCounter, "HeldCounterOfEarlierRelease": testHeldCounterOfEarlierRelease, "HeldCounterCarries": testHeldCounterCarries,
 		"LateGauge": testLateGauge, "Recreated": testRecreated, "SeededFaults": testSeededFaults,
+		"MinimumCarries": testMinimumCarries, "LateMinimum": testLateMinimum, "MinimumGap": testMinimumGap, "HeldMinimum": testHeldMinimum, "MinimumRounding": testMinimumRounding,
 	} {
 		t.Run(name, func(t *testing.T) { test(newFixture(t, server), server) })
 	}
