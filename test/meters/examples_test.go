@@ -16,6 +16,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
+	"github.com/provider-finops/provider-finops/internal/kube/manifest"
 	"github.com/provider-finops/provider-finops/internal/testkit/promtest"
 )
 
@@ -32,19 +33,31 @@ type expectation struct {
 	uncounted int // Series whose first sample is left out.
 }
 
-// expectations are by the meter's file in examples/meters, without the extension.
+// expectations are by the meter's file in examples/meters, without the extension, or by
+// starter/ and the name of a meter in examples/starter.
 type expectations map[string]expectation
 
 // cleanHour is what the meters measure in exampleSeries.
 func cleanHour() expectations {
-	return expectations{
+	all := expectations{
+		"starter/cpu": {
+			reason: "The requests of web, job and db-0 exceed their use, and burst uses more than it requests. Pending pods do not count.",
+			want:   quantities{"acme/web": r(3, 2), "batch/job": r(6*10, 60), "data/db-0": r(4, 1), "lab/burst": r(3, 1)},
+		},
+		"starter/memory": {
+			reason: "Each running pod requests 2 GiB, and counts its working set where that is larger.",
+			want: quantities{
+				"acme/web": r(2, 1), "batch/job": r(6*10, 60), "data/db-0": r(4*30+8*30, 60),
+				"acme/train": r(2*30, 60), "acme/infer": r(2, 1), "batch/render": r(2*15, 60), "lab/burst": r(2, 1),
+			},
+		},
 		"cpu": {
 			reason: "Only pod cgroups count. A new pod counts from its start until its last scrape, 20 seconds before it ends or the hour does.",
-			want:   quantities{"acme/web": r(1, 2), "batch/job": r(580*45, 10*3600), "data/db-0": r(1800*1+1780*2, 3600)},
+			want:   quantities{"acme/web": r(1, 2), "batch/job": r(580*45, 10*3600), "data/db-0": r(1800*1+1780*2, 3600), "lab/burst": r(3, 1)},
 		},
 		"memory": {
 			reason: "The last sample of an ended pod does not count for another five minutes.",
-			want:   quantities{"acme/web": r(2, 1), "batch/job": r(6*10, 60), "data/db-0": r(4*30+8*30, 60)},
+			want:   quantities{"acme/web": r(2, 1), "batch/job": r(6*10, 60), "data/db-0": r(4*30+8*30, 60), "lab/burst": r(1, 1)},
 		},
 		"gpu": {
 			reason: "Pods count while they run, with the model of their node, or without one.",
@@ -52,7 +65,7 @@ func cleanHour() expectations {
 		},
 		"cpu-requests": {
 			reason: "Spot takes precedence over the pool. Pod labels and a change of node labels have no effect.",
-			want:   quantities{"acme/web high-memory": r(3, 2), "batch/job spot": r(6*10, 60), "data/db-0": r(4, 1)},
+			want:   quantities{"acme/web high-memory": r(3, 2), "batch/job spot": r(6*10, 60), "data/db-0": r(4, 1), "lab/burst": r(1, 2)},
 		},
 		"storage": {
 			reason: "Claims count once they are bound.",
@@ -72,13 +85,16 @@ func cleanHour() expectations {
 		},
 		"containers/cpu": {
 			reason: "Neither the pod's cgroup nor its sandbox counts. A new container counts from its start.",
-			want:   quantities{"acme/web": r(1800+1780, 4*3600), "batch/job": r(580*4, 3600)},
+			want:   quantities{"acme/web": r(1800+1780, 4*3600), "batch/job": r(580*4, 3600), "lab/burst": r(5, 2)},
 		},
 		"containers/memory": {
 			reason: "The last sample of a container that has ended or restarted does not linger.",
-			want:   quantities{"acme/web": r(1, 1), "batch/job": r(5*10, 60)},
+			want:   quantities{"acme/web": r(1, 1), "batch/job": r(5*10, 60), "lab/burst": r(1, 2)},
 		},
 	}
+	all["starter/storage"] = all["storage"]
+	all["starter/gpu"] = all["gpu"]
+	return all
 }
 
 // TestExamples measures one hour of exampleSeries, in which two Prometheus servers
@@ -87,12 +103,21 @@ func TestExamples(t *testing.T) {
 	checkExamples(t, exampleSeries(), cleanHour())
 }
 
-func checkExamples(t *testing.T, stored []promtest.Series, cases expectations) {
+func serve(t *testing.T, stored []promtest.Series) *prometheus.Client {
+	t.Helper()
 	server := promtest.Start(t)
 	server.Load(t, stored...)
 	client, err := prometheus.New(prometheus.Config{URL: server.URL})
 	must(t, err)
-	for name, definition := range readExamples(t) {
+	return client
+}
+
+func checkExamples(t *testing.T, stored []promtest.Series, cases expectations) {
+	checkMeters(t, serve(t, stored), readExamples(t), cases)
+}
+
+func checkMeters(t *testing.T, client *prometheus.Client, definitions map[string]*series.Definition, cases expectations) {
+	for name, definition := range definitions {
 		tc := cases[name]
 		delete(cases, name)
 		t.Run(name, func(t *testing.T) {
@@ -129,6 +154,14 @@ func readExamples(t *testing.T) map[string]*series.Definition {
 			definitions[strings.TrimSuffix(file, ".yaml")], err = objects.MeterDefinition(example.Spec.Prometheus)
 			must(t, err)
 		}
+	}
+	text, err := os.ReadFile("../../examples/starter/10-meters.yaml")
+	must(t, err)
+	starters, err := manifest.Read[v1alpha1.CustomMeter](text, manifest.Strict)
+	must(t, err)
+	for _, m := range starters {
+		definitions["starter/"+m.Name], err = objects.MeterDefinition(m.Spec.Prometheus)
+		must(t, err)
 	}
 	return definitions
 }

@@ -94,6 +94,8 @@ func (s *scraped) cAdvisor() {
 	// A StatefulSet's pod is replaced by one of the same name.
 	s.cgroup(podCgroup+"3 namespace=data pod=db-0", yesterday, span{-10, 30}, 1, 4*gib)
 	s.cgroup(podCgroup+"4 namespace=data pod=db-0", 30, span{30, 70}, 2, 8*gib)
+	s.cgroup(podCgroup+"5 namespace=lab pod=burst", yesterday, always, 3, gib)
+	s.cgroup(podCgroup+"5/e namespace=lab pod=burst container=burst image=burst name=e", yesterday, always, 2.5, gib/2)
 }
 
 // pod adds a pod with two containers, each of which requests the amount.
@@ -130,6 +132,7 @@ func (s *scraped) pods() {
 	s.pod("acme", "unschedulable", "", never, "cpu", 32)
 	s.pod("batch", "job", "spot", span{10, 20}, "cpu", 3)
 	s.pod("data", "db-0", "unlabelled", always, "cpu", 2)
+	s.pod("lab", "burst", "unlabelled", always, "cpu", 0.25)
 }
 
 func (s *scraped) claim(name, class string, bound span, bytes float64) {

@@ -143,7 +143,7 @@ func TestSetups(t *testing.T) {
 	nothing := expectation{reason: "The setup drops a metric that the meter needs.", want: quantities{}}
 	containersWithoutStarts := expectation{
 		reason: "Without start times, a new container counts from its first scrape, 20 seconds after its start.",
-		want:   quantities{"acme/web": r(1800+1760, 4*3600), "batch/job": r(560*4, 3600)}, uncounted: 2,
+		want:   quantities{"acme/web": r(1800+1760, 4*3600), "batch/job": r(560*4, 3600), "lab/burst": r(5, 2)}, uncounted: 2,
 	}
 	cases := map[string]struct {
 		series      []promtest.Series
@@ -155,11 +155,14 @@ func TestSetups(t *testing.T) {
 			"storage": nothing, "load-balancers": nothing, "cpu-quota": nothing, "containers/cpu": containersWithoutStarts,
 			"cpu": {
 				reason: "Without start times, a new pod counts from its first scrape, 20 seconds after its start.",
-				want:   quantities{"acme/web": r(1, 2), "batch/job": r(560*45, 10*3600), "data/db-0": r(1800*1+1760*2, 3600)}, uncounted: 2,
+				want:   quantities{"acme/web": r(1, 2), "batch/job": r(560*45, 10*3600), "data/db-0": r(1800*1+1760*2, 3600), "lab/burst": r(3, 1)}, uncounted: 2,
 			},
+			"starter/cpu": {reason: "The requests exceed what the new pods use.", want: cleanHour()["starter/cpu"].want, uncounted: 2},
 		}},
 		"GrafanaChart": {series: grafanaChart(), differences: expectations{
 			"cpu": nothing, "memory": nothing, "load-balancers": nothing, "containers/cpu": containersWithoutStarts,
+			"starter/cpu":    {reason: "Only the requests count.", want: requestedCPU()},
+			"starter/memory": {reason: "Only the requests count.", want: requestedMemory()},
 		}},
 		"SecondJob": {series: withCopies(func(promtest.Series) map[string]string {
 			return map[string]string{"job": "kubernetes-nodes-cadvisor", "instance": "node-1", "kubernetes_io_os": "linux"}
@@ -174,6 +177,7 @@ func TestSetups(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			want := cleanHour()
 			maps.Copy(want, tc.differences)
+			want["starter/storage"] = want["storage"]
 			checkExamples(t, tc.series, want)
 		})
 	}

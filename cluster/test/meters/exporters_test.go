@@ -58,6 +58,10 @@ func TestConformanceExporters(t *testing.T) {
 		"cpu-quota":         exactly("", 6),
 		"memory":            workingSet,
 		"containers/memory": workingSet,
+		"starter/gpu":       exactly("NVIDIA-L4", 2),
+		"starter/storage":   exactly("ssd", 30),
+		"starter/cpu":       exactly("", 0.04+0.21), // The requests exceed the use.
+		"starter/memory":    workingSet,             // The working set exceeds the request.
 	}
 
 	c := startNode(t)
@@ -156,13 +160,31 @@ type trial struct {
 	end      time.Time
 }
 
+// manifest returns the file of a meter: name is its path in examples/meters without the extension,
+// or starter/ and the name of a meter in examples/starter.
+func (c *cluster) manifest(name string) string {
+	name, starter := strings.CutPrefix(name, "starter/")
+	if !starter {
+		return "../../../examples/meters/" + name + ".yaml"
+	}
+	text, err := os.ReadFile("../../../examples/starter/10-meters.yaml")
+	check(c.t, err)
+	file := filepath.Join(c.t.TempDir(), "meter.yaml")
+	for document := range strings.SplitSeq(string(text), "\n---\n") {
+		if strings.Contains(document, "\n  name: "+name+"\n") {
+			check(c.t, os.WriteFile(file, []byte(document), 0o600))
+		}
+	}
+	return file
+}
+
 // try runs "meter try" on an example, for each hour since began.
 func (c *cluster) try(name string, began time.Time) trial {
 	var sum trial
 	now := time.Now().Truncate(time.Minute)
 	for hour := began.UTC().Truncate(time.Hour); hour.Before(now); hour = hour.Add(time.Hour) {
 		cmd := process.Command(c.t.Context(), filepath.Join(c.programs, project.PluginName), "meter", "try", "--output=json",
-			"--filename=../../../examples/meters/"+name+".yaml", "--period="+hour.Format("2006-01-02T15"), "--prometheus-url="+c.inst.Product.Prometheus)
+			"--filename="+c.manifest(name), "--period="+hour.Format("2006-01-02T15"), "--prometheus-url="+c.inst.Product.Prometheus)
 		var warnings strings.Builder
 		cmd.Stderr = &warnings
 		out, err := cmd.Output()

@@ -212,6 +212,8 @@ func (p *proxy) query(ctx context.Context, base string) error {
 		return errors.New("you need the permission to get services/proxy in its namespace")
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		return errors.New("it needs credentials or a tenant; also pass --prometheus-token-file, or --prometheus-header 'X-Scope-OrgID: TENANT'")
+	case status == http.StatusNotFound && body.Kind == "Status":
+		return errors.New("it has no endpoints")
 	case body.Kind == "Status":
 		return fmt.Errorf("the API server says %.200q", body.Message)
 	case status >= http.StatusInternalServerError:

@@ -35,8 +35,8 @@ func newProbe(ctx context.Context, source measure.Source, from, to time.Time) *p
 	}}
 }
 
-// count counts the series that all selectors' targets have, by labels. Only if there are none at
-// the end of the period does it read the whole period, which is cheap for a metric that is absent.
+// count counts the first selector's series by labels, for the targets that also have series of the
+// others. It reads the whole period only if its end has none, which is cheap for an absent metric.
 func (p *probe) count(by []string, selectors ...string) []series.Count {
 	for _, format := range []string{"%s", fmt.Sprintf("last_over_time(%%s[%ds])", int(p.period.Seconds()))} {
 		if p.err != nil {

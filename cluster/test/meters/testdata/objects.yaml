@@ -18,7 +18,7 @@ spec:
     - name: idle
       image: workload:test
       args: [--hold=256, --idle-from=0]
-      resources: {requests: {cpu: 210m}, limits: {nvidia.com/gpu: 2}}
+      resources: {requests: {cpu: 210m, memory: 128Mi}, limits: {nvidia.com/gpu: 2}}
 ---
 apiVersion: v1
 kind: Pod
