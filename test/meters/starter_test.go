@@ -40,7 +40,7 @@ func otherJobs() []promtest.Series {
 	}.scrape(exampleSeries())
 	var s scraped
 	s.add("up", "job=pods instance=10.0.9.2:80 app=broken", span{-10, 90}, false, constant(0))
-	for _, pod := range strings.Fields("a b c d e f") {
+	for pod := range strings.FieldsSeq("a b c d e f") {
 		s.add("container_cpu_usage_seconds_total", "job=federated namespace=far pod="+pod, always, false, counting(-600, 1))
 	}
 	return append(all, s...)
