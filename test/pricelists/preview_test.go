@@ -70,7 +70,7 @@ func (c cluster) comparePreview(list string, want []statement.Statement) {
 	}
 	diff := cmp.Diff(want, got.Statements, cmp.Comparer(decimal.Decimal.Equal), cmpopts.EquateEmpty(),
 		cmpopts.IgnoreFields(statement.Statement{}, "Number", "Serial", "ClosedAt", "Issuer", "Preview", "AccountUID", "NamespaceUID"),
-		cmpopts.IgnoreFields(statement.Line{}, "UID", "VersionID"))
+		cmpopts.IgnoreFields(statement.Line{}, "UID", "VersionID", "Exact")) // The order of the uids decides which line of a pool gets the odd micro.
 	if diff != "" {
 		c.Errorf("statements: -close, +preview:\n%s", diff)
 	}
