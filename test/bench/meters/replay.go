@@ -22,7 +22,7 @@ type request struct {
 	form        []byte
 }
 
-// record returns the requests that run sends to the URL that it is given, a proxy for server.
+// record returns the queries that run sends to the URL that it is given, a proxy for server.
 func record(server string, run func(proxy string) error) (requests []request, _ error) {
 	target, err := url.Parse(server)
 	if err != nil {
@@ -30,9 +30,12 @@ func record(server string, run func(proxy string) error) (requests []request, _ 
 	}
 	var mutex sync.Mutex
 	proxy := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+		r.SetURL(target)
+		if r.Out.Body == nil { // Only queries have a body.
+			return
+		}
 		form, _ := io.ReadAll(r.Out.Body) // A short body fails the request.
 		r.Out.Body = io.NopCloser(bytes.NewReader(form))
-		r.SetURL(target)
 		mutex.Lock()
 		defer mutex.Unlock()
 		requests = append(requests, request{method: r.In.Method, uri: r.In.RequestURI, header: r.In.Header.Clone(), form: form})
