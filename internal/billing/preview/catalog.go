@@ -158,7 +158,7 @@ func (r *run) readOfferings() error {
 		c.offerings[ref.Key{Namespace: o.Namespace, Name: o.Name}] = o
 	}
 	for at, more := r.Period.From, true; more && at.Before(r.Period.To); at, more = c.book.NextChange(at) {
-		for c.markReady(at) { //nolint:revive // Each pass can unblock the Offerings that require others.
+		for c.markReady(at) { // Each pass can unblock the Offerings that require others.
 		}
 	}
 	return nil

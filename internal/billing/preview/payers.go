@@ -44,9 +44,9 @@ type payers struct {
 	unlabeled []string                     // The namespaces that only the series have.
 
 	objects []v1alpha1.Subscription
-	members []timeline.Member       // Of each object.
-	dates   []timeline.Outcome      // Of each object.
-	decided int                     // The number of objects that addPayers has seen.
+	members []timeline.Member  // Of each object.
+	dates   []timeline.Outcome // Of each object.
+	decided int                // The number of objects that addPayers has seen.
 
 	active   []*payer
 	bySource charge.SourceIndex[*payer]

@@ -38,7 +38,7 @@ type Request struct {
 	Name   string   // Of the cluster, and of the issuer of the drafts.
 
 	Source   measure.Source
-	Timeout  time.Duration        // Per query.
+	Timeout  time.Duration       // Per query.
 	Progress func(done, all int) // In hours. It may be nil.
 }
 
@@ -93,7 +93,9 @@ func Run(ctx context.Context, q Request) (Result, error) {
 }
 
 // shows reports whether a namespace is selected.
-func (r *run) shows(namespace string) bool { return len(r.Only) == 0 || slices.Contains(r.Only, namespace) }
+func (r *run) shows(namespace string) bool {
+	return len(r.Only) == 0 || slices.Contains(r.Only, namespace)
+}
 
 func (r *run) warnf(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(r.warnings, text) {

@@ -25,7 +25,7 @@ func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []sets.OpenMember
 	var members []sets.OpenMember
 	for _, r := range m.subscriptions.byName.get(key) {
 		if r.Set != "" {
-			members = append(members, sets.OpenMember{r.Set, r.offering, r.parent})
+			members = append(members, sets.OpenMember{Set: r.Set, Offering: r.offering, Parent: r.parent})
 		}
 	}
 	return members
