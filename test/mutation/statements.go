@@ -67,7 +67,7 @@ func statementMutants() []mutant {
 			old:  "if isLinked && !isChanged {",
 			new:  "if isLinked && !isChanged && ctx.Err() != nil {",
 			pkg:  dir,
-			run:  "TestRandomEdits",
+			run:  "TestCreditsLinkMonths",
 		},
 	}
 }
