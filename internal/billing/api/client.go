@@ -112,6 +112,12 @@ func (c *Client) Statements(ctx context.Context, f statements.Filter) (Statement
 	return getJSON[StatementList](ctx, c, Statements, values)
 }
 
+// Drafts lists the statements that closing f.Month would issue now.
+func (c *Client) Drafts(ctx context.Context, f statements.Filter) (StatementList, error) {
+	values := url.Values{"draft": {"true"}, "period": {f.Month.String()}, "include-provisional": {strconv.FormatBool(f.Provisional)}}
+	return getJSON[StatementList](ctx, c, Statements, values)
+}
+
 // Impact previews the deletion of Subscriptions.
 func (c *Client) Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error) {
 	body, err := getJSON[impactBody](ctx, c, Impacts, url.Values{"subscription": {strings.Join(subscriptions, ",")}})

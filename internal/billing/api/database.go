@@ -61,16 +61,40 @@ func readSums[T any](ctx context.Context, d Database, query func(*store.Snapshot
 	})
 }
 
+// examplePrices is the warning about charges at example rates. The page recognizes it by its first words.
+const examplePrices = "Example prices apply to usage in this period; the month does not close until it is re-rated with yours"
+
+func (d Database) warnOfExamples(ctx context.Context, s *store.Snapshot, p bill.Period) error {
+	if d.Warn == nil {
+		return nil
+	}
+	shown, err := s.ShowsExamplePrices(ctx, p)
+	if shown {
+		d.Warn(examplePrices)
+	}
+	return err
+}
+
+// readBill is readSums for a report on the charges of a period.
+func readBill[T any](ctx context.Context, d Database, q report.Query, query func(context.Context, *store.Snapshot, report.Query) (T, error)) (T, error) {
+	q.Account = d.Account
+	return readSums(ctx, d, func(s *store.Snapshot) (T, error) {
+		result, err := query(ctx, s, q)
+		if err != nil {
+			return result, err
+		}
+		return result, d.warnOfExamples(ctx, s, q.Period)
+	})
+}
+
 // Bill returns a bill as a tree.
 func (d Database) Bill(ctx context.Context, q report.Query) (report.Bill, error) {
-	q.Account = d.Account
-	return readSums(ctx, d, func(s *store.Snapshot) (report.Bill, error) { return report.ReadBill(ctx, s, q) })
+	return readBill(ctx, d, q, report.ReadBill)
 }
 
 // Groups returns a bill grouped by q.By.
 func (d Database) Groups(ctx context.Context, q report.Query) (Groups, error) {
-	q.Account = d.Account
-	b, err := readSums(ctx, d, func(s *store.Snapshot) (report.GroupedBill, error) { return report.ReadGroupedBill(ctx, s, q) })
+	b, err := readBill(ctx, d, q, report.ReadGroupedBill)
 	if err != nil {
 		return Groups{}, err
 	}
@@ -107,6 +131,9 @@ func (d Database) Statements(ctx context.Context, f statements.Filter) (Statemen
 // Drafts lists the statements that closing f.Month would issue now.
 func (d Database) Drafts(ctx context.Context, f statements.Filter) (StatementList, error) {
 	return d.listStatements(ctx, f, func(ctx context.Context, s *store.Snapshot, f statements.Filter) ([]statement.Statement, error) {
+		if err := d.warnOfExamples(ctx, s, f.Month.Period()); err != nil {
+			return nil, err
+		}
 		return statements.Drafts(ctx, s, f, d.Now)
 	})
 }

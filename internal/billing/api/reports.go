@@ -25,6 +25,7 @@ type Reports interface {
 	Explain(ctx context.Context, q explain.Request) (explain.Report, error)
 	ExplainAccount(ctx context.Context, month bill.Month) (explain.Account, error)
 	Statements(ctx context.Context, f statements.Filter) (StatementList, error)
+	Drafts(ctx context.Context, f statements.Filter) (StatementList, error)
 	Impact(ctx context.Context, subscriptions []string) (inspect.Impact, error)
 	Margin(ctx context.Context, q margin.Query) (margin.Report, error)
 	// Export returns the number of rows, or UnknownRows. After an error, the output is incomplete.

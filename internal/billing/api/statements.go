@@ -19,6 +19,7 @@ func parseStatements(p *parameters) responder {
 	if draft {
 		source = Database.Drafts
 		name = "drafts"
+		f.Provisional = p.isTrue("include-provisional")
 		if p.values.Has("number") || !p.values.Has("period") {
 			p.reject("draft", `a draft has no "number", and needs "period"`)
 		}

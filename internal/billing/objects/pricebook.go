@@ -24,6 +24,7 @@ func PriceBook(b *v1alpha1.PriceBook) pricing.PriceBook {
 		Active:     b.Status.Active,
 		Mode:       string(b.Spec.ValuationMode),
 		Currency:   b.Spec.Currency,
+		Example:    b.Spec.Example,
 		Custom:     listedRates(b.Spec.CustomRates),
 	}
 	if r := b.Spec.Rates; r != nil {

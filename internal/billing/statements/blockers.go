@@ -50,6 +50,9 @@ func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []b
 	if err := d.checkCompleteness(ctx, snap, unbilled); err != nil {
 		return err
 	}
+	if err := d.checkExamplePrices(ctx, snap); err != nil {
+		return err
+	}
 	d.checkAccounts()
 	d.checkCurrencies()
 	return nil

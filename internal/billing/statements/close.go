@@ -39,6 +39,8 @@ type CloseRequest struct {
 
 	// Duplicates is the result of audit.DuplicateLedgers, which needs connections of its own.
 	Duplicates []audit.Finding
+
+	provisional bool // See Filter.Provisional.
 }
 
 // Validate returns a *bill.InputError for each invalid field.

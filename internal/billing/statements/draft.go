@@ -62,6 +62,11 @@ func newUncheckedDraft(ctx context.Context, snap *store.Snapshot, history store.
 		}
 		charges = append(charges, late...)
 	}
+	if q.provisional {
+		for i := range charges {
+			charges[i].Final = true
+		}
+	}
 	d.earlierOpen = earlier
 	d.unbilled = charges
 	return d, d.build(ctx, snap, charges)

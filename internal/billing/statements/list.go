@@ -23,6 +23,9 @@ type Filter struct {
 	Account string // The name of a BillingAccount; see [store.Snapshot.Account].
 
 	WithoutLines bool // Leaves out the lines and steps, which are most of a large list.
+
+	// Provisional lets [Drafts] count charges that are not final, and accept a month that has not ended.
+	Provisional bool
 }
 
 // List returns the stored statements in scope, by number. It returns

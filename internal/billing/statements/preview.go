@@ -48,10 +48,10 @@ func ReadPreview(ctx context.Context, db *store.Store, q CloseRequest) (Preview,
 }
 
 // Drafts returns the statements that [List] would return for f.Month and f.Account if that month
-// were closed now, without numbers. A closed month has none, and one that has not ended is refused.
-// Blockers are not checked, because they concern the whole cluster.
+// were closed now, without numbers. A closed month has none, and one that has not ended is refused
+// without f.Provisional. Blockers are not checked, because they concern the whole cluster.
 func Drafts(ctx context.Context, snap *store.Snapshot, f Filter, now time.Time) ([]statement.Statement, error) {
-	if now.Before(f.Month.End()) {
+	if now.Before(f.Month.Start()) || now.Before(f.Month.End()) && !f.Provisional {
 		return nil, bill.Refuse(bill.Blocker{Reason: ReasonMonthNotOver, Subject: f.Month.String(), Message: "A month has drafts once it has ended."})
 	}
 	var accountUID string
@@ -70,7 +70,7 @@ func Drafts(ctx context.Context, snap *store.Snapshot, f Filter, now time.Time) 
 		return []statement.Statement{}, nil
 	}
 	cluster := snap.Cluster() // Idle shares and pooled terms depend on other namespaces.
-	d, err := newUncheckedDraft(ctx, cluster, history, CloseRequest{Month: f.Month, Now: now})
+	d, err := newUncheckedDraft(ctx, cluster, history, CloseRequest{Month: f.Month, Now: now, provisional: f.Provisional})
 	if err != nil {
 		return nil, err
 	}

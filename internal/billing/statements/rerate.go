@@ -43,6 +43,9 @@ func (q RerateRequest) Validate() error {
 	if h := q.Hours; h != (bill.Period{}) && (h.From.Before(q.Month.Start()) || h.To.After(q.Month.End()) || !h.From.Before(h.To)) {
 		errs = append(errs, bill.Invalidf("--from and --to must select hours of %s, and --to is exclusive: such as --from %[1]s-10 --to %[1]s-20T12", q.Month))
 	}
+	if q.Prices.Example {
+		errs = append(errs, bill.Invalidf("the PriceBook has spec.example: enter your prices and remove that field"))
+	}
 	for _, m := range q.Meters {
 		switch name := meter.Name(m); {
 		case !name.Valid():

@@ -26,7 +26,8 @@ func (r *repricer) firstRepriced(earlier []*rerating.Layer) string {
 	return ""
 }
 
-// changesRate reports whether the proposal has a rate for a meter that differs from a recorded one.
+// changesRate reports whether the proposal has a rate for a meter that differs from a recorded one,
+// or that may confirm an example rate.
 func (r *repricer) changesRate(name meter.Name) bool {
 	if !r.proposal.Rates(name) {
 		return false
@@ -36,7 +37,7 @@ func (r *repricer) changesRate(name meter.Name) bool {
 		proposed = append(proposed, &r.proposal.Later[i].PriceBook)
 	}
 	for recorded := range maps.Values(r.books) {
-		if slices.ContainsFunc(proposed, func(book *charge.PriceBook) bool { return !sameRates(book, &recorded, name) }) {
+		if recorded.Example || slices.ContainsFunc(proposed, func(book *charge.PriceBook) bool { return !sameRates(book, &recorded, name) }) {
 			return true
 		}
 	}

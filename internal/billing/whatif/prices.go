@@ -31,6 +31,9 @@ type Prices struct {
 	// Offerings replace the pricing of the Offerings with the same NAMESPACE/NAME.
 	Offerings map[string]v1alpha1.Pricing `json:"offerings"`
 
+	// Example reports that the PriceBook has spec.example.
+	Example bool `json:"-"`
+
 	warnings []string
 }
 

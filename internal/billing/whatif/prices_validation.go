@@ -69,6 +69,7 @@ func (p *Prices) addPriceBook(object []byte) error {
 		return errors.New(noRate)
 	}
 	p.PriceBook = &timeline[0].Prices
+	p.Example = given.Example
 	for _, dated := range timeline[1:] {
 		p.Scheduled = append(p.Scheduled, rerating.DatedPrices(dated))
 	}

@@ -25,6 +25,7 @@ import (
 // of one account or namespace, in one currency, for a closed month.
 func newStatementsCommand(o *options) *cobra.Command {
 	var period string
+	var draft bool
 	var to pdfTarget
 	cmd := &cobra.Command{
 		Use:   "statements [NUMBER]",
@@ -33,13 +34,17 @@ func newStatementsCommand(o *options) *cobra.Command {
 
 With -o pdf, it writes one document to standard output or --file, or one file per
 statement to --dir. A statement whose text cannot be printed is reported, and the
-others are still written.`,
+others are still written.
+
+With --draft, it shows an open month as it stands, by default the current one. Drafts
+include provisional charges, and are not checked for what would block the close.`,
 		Annotations: map[string]string{extraOutput: outputPDF},
 		Example: `  kubectl finops statements --period 2027-01
   kubectl finops statements --account acme
   kubectl finops statements --database default-000001
   kubectl finops statements default-000001 -o pdf > statement.pdf
-  kubectl finops statements --period last-month -o pdf --dir statements`,
+  kubectl finops statements --period last-month -o pdf --dir statements
+  kubectl finops statements -A --draft --file drafts.pdf`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var filter statements.Filter
@@ -57,10 +62,14 @@ others are still written.`,
 			if err := o.checkPDFTarget(cmd, to); err != nil {
 				return err
 			}
+			if draft {
+				return o.listDrafts(cmd.Context(), filter, to)
+			}
 			return o.listStatements(cmd.Context(), filter, to)
 		},
 	}
 	cmd.Flags().StringVar(&period, "period", "", "Show only this `MONTH`, such as 2027-01 or last-month")
+	cmd.Flags().BoolVar(&draft, "draft", false, "Show the drafts of an open month, with its provisional charges")
 	cmd.Flags().StringVar(&to.file, "file", stdoutPath, "Write one PDF to `PATH`, replacing it only once it is complete; - is standard output")
 	cmd.Flags().StringVar(&to.dir, "dir", "", "Write one PDF per statement, named after its number, to `DIRECTORY`")
 	o.addAccountFlag(cmd)
@@ -90,7 +99,33 @@ func (o *options) listStatements(ctx context.Context, filter statements.Filter, 
 		}
 		o.warnf("%s is not closed%s; preview its statements with close --dry-run", filter.Month, where)
 	}
-	all := list.Statements
+	return o.printStatements(list.Statements, filter, to)
+}
+
+func (o *options) listDrafts(ctx context.Context, filter statements.Filter, to pdfTarget) error {
+	if filter.Number != "" || o.fleet != nil {
+		return bill.Invalidf("--draft takes no NUMBER and no --fleet: select drafts with --period, --account or --namespace")
+	}
+	filter.Month = cmp.Or(filter.Month, bill.MonthOf(o.now()))
+	filter.Provisional = true
+	reports, err := o.reports(ctx)
+	if err != nil {
+		return err
+	}
+	list, err := reports.Drafts(ctx, filter)
+	if err != nil {
+		return err
+	}
+	if filter.Month <= bill.MonthNamed(string(list.LastClosed)) {
+		return fmt.Errorf("%s is closed and has no drafts: leave out --draft", filter.Month)
+	}
+	if len(list.Statements) == 0 {
+		o.warnOfAccountStatements()
+	}
+	return o.printStatements(list.Statements, filter, to)
+}
+
+func (o *options) printStatements(all []statement.Statement, filter statements.Filter, to pdfTarget) error {
 	if o.output == outputPDF {
 		return o.writePDFs(all, to)
 	}

@@ -26,6 +26,7 @@ type PriceBook struct {
 	Name       string
 	UID        string
 	Generation int64
+	Example    bool
 }
 
 // A PriceBookRow identifies a stored PriceBook version. ID is always positive.
@@ -54,7 +55,7 @@ func (s PriceBookSchedule) At(t time.Time) *PriceBookRow {
 	return nil
 }
 
-// hash covers only the fields that affect prices: the currency and the rates.
+// hash covers only the fields that affect billing: the currency, the rates and whether they are examples.
 func (b PriceBook) hash() string {
 	var s strings.Builder
 	s.WriteString("currency=" + b.Currency)
@@ -65,6 +66,9 @@ func (b PriceBook) hash() string {
 	}
 	for _, r := range b.Custom {
 		fmt.Fprintf(&s, " %q=%s/%t", r.Meter.WithClass(r.Class), r.Price, r.PerMonth)
+	}
+	if b.Example {
+		s.WriteString(" example")
 	}
 	sum := sha256.Sum256([]byte(s.String()))
 	return hex.EncodeToString(sum[:])
@@ -109,6 +113,7 @@ func (b PriceBook) store(ctx context.Context, db DB, clusterID string, at time.T
 		args["generation"] = b.Generation
 		args["currency"] = b.Currency
 		args["first_seen_at"] = at
+		args["example"] = b.Example
 		args["custom_rates"] = b.Custom
 		for _, f := range pricing.Fields() {
 			micros, set := b.Rates[f]

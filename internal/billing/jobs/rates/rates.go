@@ -78,7 +78,7 @@ func (r Resolver) store(ctx context.Context, db postgres.DB, b pricing.PriceBook
 		return postgres.LastPriceBook(ctx, db, r.ClusterID, uid)
 	}
 	return postgres.StoreSchedule(ctx, db, r.ClusterID, postgres.PriceBook{
-		Namespace: b.Key.Namespace, Name: b.Key.Name, UID: uid, Generation: b.Generation,
+		Namespace: b.Key.Namespace, Name: b.Key.Name, UID: uid, Generation: b.Generation, Example: b.Example,
 	}, b.Timeline(), now)
 }
 

@@ -26,7 +26,7 @@ func (m *Mirror) StoreSchedule(ctx context.Context, uid string, b pricing.PriceB
 			unused = true
 		default:
 			_, err = postgres.StoreSchedule(ctx, pool, m.clusterID,
-				postgres.PriceBook{Namespace: b.Key.Namespace, Name: b.Key.Name, UID: uid, Generation: b.Generation}, timeline, at)
+				postgres.PriceBook{Namespace: b.Key.Namespace, Name: b.Key.Name, UID: uid, Generation: b.Generation, Example: b.Example}, timeline, at)
 		}
 		return func() {}, err
 	})

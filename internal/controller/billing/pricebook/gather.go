@@ -97,6 +97,7 @@ func candidate(b *v1alpha1.PriceBook, namespaces []string) election.PriceBook {
 		CreatedAt:  b.CreationTimestamp.Time,
 		Annotation: b.Annotations[v1alpha1.AnnotationActive],
 		Incumbent:  b.Status.Active,
+		Example:    b.Spec.Example,
 		Deleting:   b.DeletionTimestamp != nil,
 		Excluded:   len(namespaces) > 0 && !slices.Contains(namespaces, b.Namespace),
 	}

@@ -51,6 +51,7 @@ type PriceBook struct {
 	Currency string
 	Rates    Rates
 	Custom   pricing.CustomRates
+	Example  bool // The rates are placeholders.
 }
 
 // PriceBooks maps database IDs to snapshots.

@@ -18,6 +18,8 @@ func CandidatePriceBooks(all []pricing.PriceBook, namespace string, activeFirst 
 	tier := func(b pricing.PriceBook) int {
 		own := b.Key.Namespace == namespace
 		switch {
+		case b.Example && !b.Active: // It must not shadow the active PriceBook of another namespace.
+			return 3
 		case b.Active && (own || activeFirst):
 			return 0
 		case own:

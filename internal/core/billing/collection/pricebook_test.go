@@ -64,3 +64,11 @@ func TestCandidatePriceBooks(t *testing.T) {
 		})
 	}
 }
+
+func TestExampleDoesNotShadowTheActivePriceBook(t *testing.T) {
+	example := pricing.PriceBook{Key: ref.Key{Namespace: "own", Name: "example"}, Mode: pricing.Currency, Example: true}
+	active := pricing.PriceBook{Key: ref.Key{Namespace: "other", Name: "prices"}, Mode: pricing.Currency, Active: true}
+	if got := CandidatePriceBooks([]pricing.PriceBook{example, active}, "own", false); got[0].Key != active.Key {
+		t.Errorf("got %s first, want %s", got[0].Key, active.Key)
+	}
+}

@@ -37,6 +37,10 @@ type PriceBook struct {
 
 	// Excluded is true if the PriceBook's namespace is excluded from the election.
 	Excluded bool
+
+	// Example is true if the rates are placeholders. Unless it is annotated, such a
+	// PriceBook loses to every other.
+	Example bool
 }
 
 func (b PriceBook) candidate() bool { return !b.Deleting && !b.Excluded }
@@ -46,12 +50,15 @@ const (
 	tierAnnotated = iota
 	tierIncumbent
 	tierBootstrap
+	tierExample
 )
 
 func (b PriceBook) tier() int {
 	switch {
 	case b.Annotation == ActiveAnnotationValue:
 		return tierAnnotated
+	case b.Example:
+		return tierExample
 	case b.Incumbent:
 		return tierIncumbent
 	default:

@@ -38,6 +38,11 @@ func TestWinner(t *testing.T) {
 			books:  []PriceBook{older, newer},
 			want:   "b/new",
 		},
+		"ExampleYields": {
+			reason: "Any PriceBook displaces example prices, even if they are active and newer.",
+			books:  []PriceBook{older, {Namespace: "c", Name: "example", CreatedAt: twelve, Incumbent: true, Example: true}},
+			want:   "a/old",
+		},
 		"IncumbentStays": {
 			reason: "A new PriceBook does not displace the incumbent without an annotation.",
 			books:  []PriceBook{incumbent(older), newer},

@@ -12,6 +12,8 @@ func Explain(winner, loser PriceBook) string {
 		return "this one is being deleted"
 	case loser.Excluded:
 		return "PriceBooks in this namespace are excluded from the election"
+	case loser.tier() == tierExample:
+		return "this one has example prices"
 	case loser.tier() == tierBootstrap && winner.tier() == tierAnnotated:
 		return "it is annotated as active, and this one is not"
 	case loser.tier() == tierBootstrap:

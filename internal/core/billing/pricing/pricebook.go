@@ -23,6 +23,7 @@ type PriceBook struct {
 	Active     bool
 	Mode       string
 	Currency   string
+	Example    bool // The rates are placeholders.
 
 	// Rates is nil if the block is absent, which is an error in currency mode unless
 	// Custom or Scheduled is set. An empty block is valid and leaves all rates unset.

@@ -69,7 +69,7 @@ func (s Stack) CustomBook(hour time.Time, source meter.Name, stored charge.Price
 		rate, rated := book.Custom.Lookup(source)
 		own = rated && (named || rate.Class == source.Class())
 		if own || rated && found.Custom == nil {
-			found = charge.PriceBook{Currency: book.Currency, Custom: pricing.CustomRates{rate}}
+			found = charge.PriceBook{Currency: book.Currency, Custom: pricing.CustomRates{rate}, Example: book.Example}
 		}
 		return own
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
-// Rates warns about nonzero rates that are charged as zero.
+// Rates warns about example prices, and about nonzero rates that are charged as zero.
 func Rates(b pricing.PriceBook) []Warning {
 	if b.Mode != pricing.Currency {
 		return nil
@@ -18,6 +18,9 @@ func Rates(b pricing.PriceBook) []Warning {
 	found := roundedToZero("rates", b.Rates)
 	for i, c := range b.Scheduled {
 		found = append(found, roundedToZero(fmt.Sprintf("scheduled[%d].rates", i), c.Rates)...)
+	}
+	if b.Example {
+		found = append(found, newf(ReasonExamplePrices, "these are example prices, on which no month closes; create a PriceBook without spec.example"))
 	}
 	return found
 }

@@ -26,6 +26,7 @@ const (
 	ReasonLargeDiscount            Reason = "LargeDiscount"
 	ReasonMarginLostToRounding     Reason = "MarginLostToRounding"
 	ReasonRateRoundedToZero        Reason = "RateRoundedToZero"
+	ReasonExamplePrices            Reason = "ExamplePrices"
 	ReasonFeeCurrencyMismatch      Reason = "FeeCurrencyMismatch"
 	ReasonIdleWithoutMeter         Reason = "IdleWithoutMeter"
 	ReasonCurrencyChanged          Reason = "CurrencyChanged"

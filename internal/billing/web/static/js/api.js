@@ -15,6 +15,9 @@ export const context = { now: '', namespaces: /** @type {string[] | null} */ (nu
 /** The BillingAccount or else the namespace whose reports are requested, and what to call if a response leaves accounts out. */
 export const accounts = { selected: '', namespace: '', onOmitted() {} };
 
+/** What to call if a response has amounts at example prices. */
+export const examplePrices = { onFound() {} };
+
 /** The latest month that a response has reported as closed, and what to call when it changes. */
 export const closed = { through: '', onChange() {} };
 
@@ -69,6 +72,7 @@ async function request(address, read, signal) {
     throw new ReportError(capitalized(message), response.status);
   }
   if (response.headers.get('Warning')?.includes('BillingAccounts are left out')) accounts.onOmitted();
+  if (response.headers.get('Warning')?.includes('Example prices apply')) examplePrices.onFound();
   return read(response).catch(() => {
     throw new ReportError('The report was cut off. If it exceeds the time limit of the billing API, select less or use --database.');
   });

@@ -1,6 +1,6 @@
 // Draws the header and the view that the URL selects.
 
-import { accounts, askIfClosed, cancelReports, closed, context, mayReadMargins, refresh } from './api.js';
+import { accounts, askIfClosed, cancelReports, closed, context, examplePrices, mayReadMargins, refresh } from './api.js';
 import { destroyCharts, restyleCharts } from './chart.js';
 import { fill, h, keepFocus } from './dom.js';
 import { account, amended, link, month, namespace, pageLink, param, period, span } from './location.js';
@@ -156,6 +156,7 @@ try {
 applyTheme();
 
 accounts.onOmitted = () => { byId('omitted').hidden = false; };
+examplePrices.onFound = () => { byId('examples').hidden = false; };
 closed.onChange = () => markClosed();
 byId('range').addEventListener('click', toggleRange);
 byId('days').addEventListener('change', () => showRange(days.map((input) => input.value)));

@@ -1,0 +1,97 @@
+package statements
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+)
+
+// ReasonExamplePrices blocks a close that would bill usage at the rates of a PriceBook with
+// spec.example. It cannot be waived.
+const ReasonExamplePrices = "ExamplePrices"
+
+// exampleUsage is the usage of one month that has example rates.
+type exampleUsage struct {
+	hours   bill.Period
+	sources []meter.Name
+}
+
+// checkExamplePrices adds a blocker for each month with billed charges at example rates. That
+// includes the late charges of closed months.
+func (d *draft) checkExamplePrices(ctx context.Context, snap *store.Snapshot) error {
+	period := d.Month.Period()
+	for _, billed := range d.cutoffs {
+		period.From = hour.Earlier(period.From, billed.first)
+	}
+	found, err := snap.ExampleCharges(ctx, period)
+	if err != nil {
+		return err
+	}
+	byMonth := d.billedExamples(found)
+	for _, month := range slices.Sorted(maps.Keys(byMonth)) {
+		if err := d.blockExamples(ctx, snap, month, byMonth[month]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *draft) billedExamples(found []store.ExampleCharges) map[bill.Month]*exampleUsage {
+	byMonth := map[bill.Month]*exampleUsage{}
+	for _, c := range found {
+		billed := d.cutoffs[c.UID]
+		for _, h := range c.Hours {
+			if h.Before(billed.first) || h.After(billed.last) {
+				continue
+			}
+			u := byMonth[bill.MonthOf(h)]
+			if u == nil {
+				u = &exampleUsage{hours: bill.Period{From: h.UTC()}}
+				byMonth[bill.MonthOf(h)] = u
+			}
+			u.hours.From = hour.Earlier(u.hours.From, h.UTC())
+			u.hours.To = hour.Later(u.hours.To, h.UTC().Add(hour.Length))
+			if !slices.Contains(u.sources, c.Source.Meter()) {
+				u.sources = append(u.sources, c.Source.Meter())
+			}
+		}
+	}
+	return byMonth
+}
+
+// blockExamples uses the waivable reason DataDropped if the usage can no longer be re-rated,
+// because the month would otherwise block all later ones.
+func (d *draft) blockExamples(ctx context.Context, snap *store.Snapshot, month bill.Month, u *exampleUsage) error {
+	meters := slices.SortedFunc(slices.Values(u.sources), meter.Compare)
+	err := u.requireRetained(ctx, snap)
+	if _, dropped := errors.AsType[*bill.RefusalError](err); dropped {
+		d.blockf(bill.ReasonDataDropped, u.hours.String(),
+			"Usage of the meters %v was charged at example prices, and retention has dropped it, so it cannot be re-rated. Correct the amounts with adjust.", meters)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	const layout = "2006-01-02T15"
+	d.blockf(ReasonExamplePrices, u.hours.String(),
+		`Usage of the meters %v was charged at example prices. Write a PriceBook with your rates for them, or with "0" to bill nothing, and run: `+
+			`kubectl finops rerate --database --id prices-%s --reason "Replace example prices" --period %[2]s --from %s --to %s -f FILE`,
+		meters, month, u.hours.From.Format(layout), u.hours.To.Format(layout))
+	return nil
+}
+
+func (u *exampleUsage) requireRetained(ctx context.Context, snap *store.Snapshot) error {
+	custom := slices.DeleteFunc(slices.Clone(u.sources), func(m meter.Name) bool { return !m.Custom() })
+	if len(custom) < len(u.sources) {
+		if err := snap.RequireAllocations(ctx, u.hours); err != nil {
+			return err
+		}
+	}
+	return snap.RequireSeries(ctx, u.hours, custom)
+}

@@ -1,0 +1,1 @@
+ALTER TABLE pricebooks DROP COLUMN example;
