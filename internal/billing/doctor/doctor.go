@@ -19,7 +19,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/inspect"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
-	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 )
 
 // Status is the outcome of a check.
@@ -63,7 +62,7 @@ type checker struct {
 	// Reads that several checks share.
 	subscriptions func() ([]v1alpha1.Subscription, error)
 	findings      func() ([]audit.Finding, error)
-	leaks         func() (unbilled.Summary, error)
+	leaks         func() (leakSummaries, error)
 }
 
 // Run runs all checks, and calls starting with the name of each.
@@ -71,7 +70,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 	c := &checker{Installation: in}
 	c.subscriptions = sync.OnceValues(func() ([]v1alpha1.Subscription, error) { return inspect.Subscriptions(ctx, in.Cluster, in.Scope) })
 	c.findings = sync.OnceValues(func() ([]audit.Finding, error) { return c.readFindings(ctx) })
-	c.leaks = sync.OnceValues(func() (unbilled.Summary, error) { return c.readLeaks(ctx) })
+	c.leaks = sync.OnceValues(func() (leakSummaries, error) { return c.readLeaks(ctx) })
 	steps := []struct {
 		name, needs string
 		run         func(context.Context) Check

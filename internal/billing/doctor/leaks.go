@@ -8,12 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
@@ -31,19 +33,46 @@ const (
 	listUnbilled = "Run kubectl finops unbilled --database"
 )
 
-func (c *checker) readLeaks(ctx context.Context) (summary unbilled.Summary, err error) {
+// leakSummaries cover the last seven days.
+type leakSummaries struct {
+	all unbilled.Summary
+
+	// sinceStart omits the hours that began before the cluster's first activation. The collectors
+	// store them whole, although no Subscription could have paid for their start.
+	sinceStart unbilled.Summary
+}
+
+func (c *checker) readLeaks(ctx context.Context) (leaks leakSummaries, err error) {
 	end := hour.Of(c.Now)
+	week := bill.Period{From: end.AddDate(0, 0, -7), To: end}
 	err = c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
-		summary, err = unbilled.Summarize(ctx, s, bill.Period{From: end.AddDate(0, 0, -7), To: end}, c.Now)
+		if leaks.all, err = unbilled.Summarize(ctx, s, week, c.Now); err != nil {
+			return err
+		}
+		first, err := postgres.One[time.Time](ctx, s.Tx, s.Query("the first activation",
+			"SELECT coalesce(min(activated_at), @from) FROM subscriptions WHERE cluster_id = @cluster_id", pgx.NamedArgs{"from": week.From}))
+		if err != nil {
+			return err
+		}
+		switch start := hour.Of(first.Add(hour.Length - time.Nanosecond)); {
+		case !start.After(week.From):
+			leaks.sinceStart = leaks.all
+		case start.Before(end):
+			leaks.sinceStart, err = unbilled.Summarize(ctx, s, bill.Period{From: start, To: end}, c.Now)
+		}
 		return err
 	})
-	return summary, err
+	return leaks, err
 }
 
 func (c *checker) unclaimedUsage(context.Context) Check {
-	summary, err := c.leaks()
+	leaks, err := c.leaks()
 	if err != nil {
 		return unreadable(err)
+	}
+	summary := leaks.sinceStart
+	if summary.Hours+summary.Unchecked == 0 && leaks.all.Hours > 0 {
+		return newCheck(OK, "", "no full hour since the first activation is final yet")
 	}
 	var serious, shares []string
 	for _, f := range summary.Findings {
@@ -68,10 +97,11 @@ func (c *checker) unclaimedUsage(context.Context) Check {
 }
 
 func (c *checker) doubleBilling(context.Context) Check {
-	summary, err := c.leaks()
+	leaks, err := c.leaks()
 	if err != nil {
 		return unreadable(err)
 	}
+	summary := leaks.all
 	var doubled []string
 	for _, f := range summary.Findings {
 		if f.Kind == unbilled.Doubled {
@@ -104,13 +134,14 @@ func (c *checker) cannotBill(ctx context.Context) Check {
 	if err := c.Cluster.List(ctx, &list); err != nil {
 		return unreadable(err)
 	}
+	withoutOpenCost := c.withoutOpenCost(ctx)
 	offerings := map[v1alpha1.ObjectReference]*v1alpha1.Offering{}
 	for i, o := range list.Items {
 		offerings[v1alpha1.ObjectReference{Namespace: o.Namespace, Name: o.Name}] = &list.Items[i]
 	}
 	byCause := map[string][]string{}
 	for _, s := range all {
-		if cause := c.billingFault(&s, offerings[s.Spec.OfferingRef]); cause != "" {
+		if cause := c.billingFault(&s, offerings[s.Spec.OfferingRef], withoutOpenCost); cause != "" {
 			byCause[cause] = append(byCause[cause], s.Namespace+"/"+s.Name)
 		}
 	}
@@ -124,8 +155,21 @@ func (c *checker) cannotBill(ctx context.Context) Check {
 	return newCheck(Warn, "Run kubectl describe on each Subscription, and correct its offeringRef, usageSources or quantities.", "%s", strings.Join(texts, "; "))
 }
 
+// withoutOpenCost reports whether charges are collected, but not OpenCost's usage. It is false if
+// the CostJobs cannot be listed.
+func (c *checker) withoutOpenCost(ctx context.Context) bool {
+	var jobs v1alpha1.CostJobList
+	_ = c.Cluster.List(ctx, &jobs)
+	var charges, allocations bool
+	for _, job := range jobs.Items {
+		charges = charges || objects.CollectsCharges(&job)
+		allocations = allocations || objects.QueriesOpenCost(&job)
+	}
+	return charges && !allocations
+}
+
 // billingFault returns why a Subscription cannot bill, or "". offering is nil if it does not exist.
-func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offering) string {
+func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offering, withoutOpenCost bool) string {
 	waiting := s.Status.ActivatedAt == nil
 	invalid := func(w warning.Warning) bool { return w.Reason == warning.ReasonInvalidUsageSource }
 	lacks := func(r warning.Reason) bool {
@@ -141,6 +185,8 @@ func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offe
 			return "not activated (" + ready.Reason + ")"
 		}
 		return "not activated"
+	case withoutOpenCost && offering != nil && len(offering.Spec.Pricing.ResourcePricing) > 0:
+		return "the built-in meters of Offering " + s.Spec.OfferingRef.String() + " need OpenCost"
 	case lacks(warning.ReasonNoUsageSources):
 		return "the Offering has meters, but there are no usageSources"
 	case lacks(warning.ReasonNoQuantity), lacks(warning.ReasonQuantityIgnored):

@@ -36,6 +36,10 @@ func (c *checker) priceBook(ctx context.Context) Check {
 	if book.Status.Ready != "True" {
 		return newCheck(Warn, "Fix the error in its Ready condition. Its last valid rates still apply.", "%s is active but not ready", client.ObjectKeyFromObject(book))
 	}
+	if book.Spec.Example {
+		return newCheck(Warn, "Create a PriceBook with your prices, which takes over, and re-rate the hours before it.",
+			"%s is active, and has example prices, on which no month closes", client.ObjectKeyFromObject(book))
+	}
 	return newCheck(OK, "", "%s is active, in %s", client.ObjectKeyFromObject(book), book.Spec.Currency)
 }
 
@@ -78,8 +82,10 @@ func (c *checker) collectors(ctx context.Context, allocations, meters, idle bool
 	switch {
 	case !meters && len(needs.measured) > 0:
 		return newCheck(Fail, "Create a CostJob of type CustomMeterCollection.", "no CostJob collects the CustomMeters %s", abridge(needs.measured))
-	case !allocations && needs.builtIn:
-		return newCheck(Warn, "Create a CostJob of type ResourceCostCollection.", "no CostJob collects usage")
+	case !allocations && len(needs.builtIn) > 0:
+		return newCheck(Warn, "With OpenCost, create a CostJob of type ResourceCostCollection. "+
+			"Without it, move their Subscriptions to an Offering with customMeters, and delete these Offerings.",
+			"no CostJob collects usage from OpenCost for the built-in meters of the Offerings %s", abridge(needs.builtIn))
 	case !idle && len(needs.sharingIdle) > 0:
 		return newCheck(Warn, "Set collectIdle on the ResourceCostCollection CostJob.", "no CostJob collects the idle cost shared by %s", abridge(needs.sharingIdle))
 	case needs.custom || !allocations:
@@ -90,9 +96,10 @@ func (c *checker) collectors(ctx context.Context, allocations, meters, idle bool
 
 // collectionNeeds says which usage an installation bills.
 type collectionNeeds struct {
-	builtIn, custom bool     // An Offering has a built-in meter; a CustomMeter exists.
-	measured        []string // The CustomMeters that Prometheus measures.
-	sharingIdle     []string // The Offerings that share idle cost.
+	custom      bool     // A CustomMeter exists.
+	builtIn     []string // The Offerings with a built-in meter.
+	measured    []string // The CustomMeters that Prometheus measures.
+	sharingIdle []string // The Offerings that share idle cost.
 }
 
 // readNeeds ignores the kinds that cannot be listed.
@@ -101,7 +108,9 @@ func (c *checker) readNeeds(ctx context.Context) (needs collectionNeeds) {
 	_ = c.Cluster.List(ctx, &offerings)
 	for _, o := range offerings.Items {
 		terms, _ := objects.Terms(o.Spec.Pricing)
-		needs.builtIn = needs.builtIn || len(terms.Meters) > 0
+		if len(terms.Meters) > 0 {
+			needs.builtIn = append(needs.builtIn, client.ObjectKeyFromObject(&o).String())
+		}
 		if terms.ShareIdle {
 			needs.sharingIdle = append(needs.sharingIdle, client.ObjectKeyFromObject(&o).String())
 		}

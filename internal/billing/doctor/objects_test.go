@@ -113,3 +113,29 @@ func TestCannotBill(t *testing.T) {
 		t.Errorf("got %s %q, want a warning %q", got.Status, got.Message, want)
 	}
 }
+
+func TestStarterFaults(t *testing.T) {
+	offering := &v1alpha1.Offering{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "all"}}
+	offering.Spec.Pricing.ResourcePricing = []v1alpha1.Meter{{Name: v1alpha1.MeterCPUHour}}
+	s := v1alpha1.Subscription{ObjectMeta: metav1.ObjectMeta{Namespace: "b", Name: "web"}}
+	s.Spec.OfferingRef = v1alpha1.ObjectReference{Namespace: "a", Name: "all"}
+	s.Spec.UsageSources = []v1alpha1.UsageSource{{Namespace: "b"}}
+	s.Status.ActivatedAt = &metav1.Time{}
+	book := &v1alpha1.PriceBook{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "trial"}, Spec: v1alpha1.PriceBookSpec{Example: true}}
+	book.Status.Active = true
+	book.Status.Ready = "True"
+	charges := &v1alpha1.CostJob{ObjectMeta: metav1.ObjectMeta{Name: "charges"}, Spec: v1alpha1.CostJobSpec{Type: v1alpha1.CostJobTypeSubscriptionChargeCollection}}
+	c := checker{
+		Installation:  Installation{Cluster: fake.NewClientBuilder().WithScheme(apitest.Scheme()).WithObjects(offering, book, charges).Build()},
+		subscriptions: func() ([]v1alpha1.Subscription, error) { return []v1alpha1.Subscription{s}, nil },
+	}
+	for want, got := range map[string]Check{
+		"the built-in meters of Offering a/all need OpenCost: b/web":                             c.cannotBill(t.Context()),
+		"no CostJob collects usage from OpenCost for the built-in meters of the Offerings a/all": c.costJobs(t.Context()),
+		"a/trial is active, and has example prices, on which no month closes":                    c.priceBook(t.Context()),
+	} {
+		if got.Status != Warn || got.Message != want {
+			t.Errorf("got %s %q, want the warning %q", got.Status, got.Message, want)
+		}
+	}
+}
