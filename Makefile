@@ -269,6 +269,11 @@ release: ## Build a release into _output/release (VERSION=v0.2.0 REGISTRY=host/p
 	@go build -C cluster -o $(CURDIR)/$(OUTPUT)/build-release ./cmd/release
 	@$(OUTPUT)/build-release
 
+.PHONY: push
+push: ## Push only the image and the chart, and build kubectl-finops into _output/bin (VERSION=v0.2.0 REGISTRY=host/path).
+	@go build -C cluster -o $(CURDIR)/$(OUTPUT)/build-release ./cmd/release
+	@$(OUTPUT)/build-release push
+
 .PHONY: clean
 clean: ## Remove _output. The cache outside the repository is kept.
 	rm -rf $(OUTPUT)

@@ -1,5 +1,5 @@
-// Command release implements "make release". It reads the make variables VERSION,
-// REGISTRY, PLATFORMS and PUSH from the environment.
+// Command release implements "make release" and, with the argument "push", "make push". It
+// reads the make variables VERSION, REGISTRY, PLATFORMS and PUSH from the environment.
 package main
 
 import (
@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -30,6 +31,9 @@ func run() error {
 	if err != nil {
 		return err
 	}
+	if slices.Equal(os.Args[1:], []string{"push"}) {
+		return pushForHelm(ctx, root)
+	}
 	push, err := strconv.ParseBool(cmp.Or(os.Getenv("PUSH"), "0"))
 	if err != nil {
 		return fmt.Errorf("PUSH %q is not a boolean; use PUSH=1 or PUSH=0", os.Getenv("PUSH"))
@@ -46,5 +50,20 @@ func run() error {
 		return err
 	}
 	_, err = fmt.Fprintln(os.Stdout, dir)
+	return err
+}
+
+func pushForHelm(ctx context.Context, root string) error {
+	o := release.Options{
+		Version:   os.Getenv("VERSION"),
+		Registry:  os.Getenv("REGISTRY"),
+		Platforms: strings.Split(cmp.Or(os.Getenv("PLATFORMS"), release.ImagePlatforms), ","),
+		Root:      root,
+		Output:    filepath.Join(root, "_output", "bin"),
+	}
+	if err := release.Push(ctx, o, os.Stderr); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintf(os.Stdout, "The chart is oci://%s/charts/provider-finops. For kubectl finops, add %s to PATH.\n", o.Registry, o.Output)
 	return err
 }

@@ -61,11 +61,7 @@ func (b *builder) compile(ctx context.Context, system, architecture string) erro
 		if p.linuxOnly && system != "linux" {
 			continue
 		}
-		// With a trailing slash, go build creates the directory and names the file.
-		cmd := process.Command(ctx, "go", "build", "-C", filepath.Join(b.Root, p.dir), "-trimpath", "-buildvcs=false",
-			"-ldflags=-s -w -X "+versionVariable+"="+b.Version, "-o", b.binaryDir(system, architecture)+"/", ".")
-		cmd.Env = append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+architecture)
-		if _, err := output(cmd); err != nil {
+		if err := b.goBuild(ctx, p.dir, system, architecture, b.binaryDir(system, architecture)); err != nil {
 			return err
 		}
 		if p.alias == "" {
@@ -82,6 +78,16 @@ func (b *builder) compile(ctx context.Context, system, architecture string) erro
 		}
 	}
 	return nil
+}
+
+// goBuild compiles a main package of the repository into the absolute directory to.
+func (b *builder) goBuild(ctx context.Context, dir, system, architecture, to string) error {
+	// With a trailing slash, go build creates the directory and names the file.
+	cmd := process.Command(ctx, "go", "build", "-C", filepath.Join(b.Root, dir), "-trimpath", "-buildvcs=false",
+		"-ldflags=-s -w -X "+versionVariable+"="+b.Version, "-o", to+"/", ".")
+	cmd.Env = append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+architecture)
+	_, err := output(cmd)
+	return err
 }
 
 func (b *builder) binaryDir(system, architecture string) string {

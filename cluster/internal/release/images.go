@@ -5,17 +5,30 @@ import (
 	"fmt"
 	"path/filepath"
 
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+
 	"github.com/provider-finops/provider-finops/cluster/crossplane"
 	"github.com/provider-finops/provider-finops/cluster/image"
 	"github.com/provider-finops/provider-finops/cluster/process"
 )
 
+// imagePrograms are the programs in the image, starting with its entrypoint.
+var imagePrograms = []string{"provider-finops", "kubectl-finops", "solarctl"}
+
+// image returns the image of the compiled imagePrograms.
+func (b *builder) image(architecture string) (v1.Image, error) {
+	files := make([]string, len(imagePrograms))
+	for i, program := range imagePrograms {
+		files[i] = filepath.Join(b.binaryDir("linux", architecture), program)
+	}
+	return image.BuildWith(files[0], files[1:]...)
+}
+
 // writeImages writes both Crossplane packages per architecture and one OCI archive with
 // the images of all architectures. It uses the output of writeBinaries.
 func (b *builder) writeImages(ctx context.Context) error {
 	for _, architecture := range b.imageArchitectures() {
-		dir := b.binaryDir("linux", architecture)
-		img, err := image.BuildWith(filepath.Join(dir, "provider-finops"), filepath.Join(dir, "kubectl-finops"), filepath.Join(dir, "solarctl"))
+		img, err := b.image(architecture)
 		if err != nil {
 			return err
 		}

@@ -15,7 +15,7 @@ type tools struct{ helm, kubectl, pkgtool string }
 // findTools prefers helm and kubectl from PATH, and installs them into the
 // harness's cache otherwise.
 func findTools(ctx context.Context, root string, progress io.Writer) (tools, error) {
-	helm, err := findOrInstall("helm", func() (toolbox.Toolbox, error) { return toolbox.Install(ctx, "helm", progress) })
+	helm, err := findHelm(ctx, progress)
 	if err != nil {
 		return tools{}, err
 	}
@@ -28,6 +28,10 @@ func findTools(ctx context.Context, root string, progress io.Writer) (tools, err
 		return tools{}, err
 	}
 	return tools{helm: helm, kubectl: kubectl, pkgtool: box.Path("pkgtool")}, nil
+}
+
+func findHelm(ctx context.Context, progress io.Writer) (string, error) {
+	return findOrInstall("helm", func() (toolbox.Toolbox, error) { return toolbox.Install(ctx, "helm", progress) })
 }
 
 func findOrInstall(program string, install func() (toolbox.Toolbox, error)) (string, error) {
