@@ -23,6 +23,29 @@ database:
   # To verify a private CA, add sslmode=verify-full&sslrootcert=/etc/finops/postgres/ca.crt
   # to the connection string.
   tlsSecret: ""
+  # "chart" or "external" confirms that postgresql.enabled is turned on or off in a cluster
+  # that has Subscriptions. The data is not copied.
+  switchTo: ""
+
+postgresql:
+  # Run one PostgreSQL pod, without backups, instead of using database.existingSecret.
+  # Its volume and password outlive the release.
+  enabled: false
+  # The official image or a mirror of it. Another major version cannot read the volume.
+  image: docker.io/library/postgres:15-bookworm
+  # Size of the volume. It can only grow, and only if its StorageClass allows that.
+  size: 10Gi
+  # Defaults to the cluster's default StorageClass.
+  storageClassName: ""
+  # The pod's user and group. Set it to null where the cluster assigns one, as on OpenShift.
+  userID: 999
+  # Resources of PostgreSQL.
+  resources:
+    requests:
+      cpu: 100m
+      memory: 256Mi
+    limits:
+      memory: 1Gi
 
 opencost:
   # Set to false to bill only fees and custom meters. This omits the allocation CostJob.
@@ -103,11 +126,22 @@ costJobs:
       interval: 1h
 
 billAllNamespaces:
-  # Install an Offering of the built-in meters at the PriceBook's rates, and a
-  # SubscriptionSet that subscribes every namespace to it. Disabling it ends no Subscription.
+  # Install an Offering at the PriceBook's rates, and a SubscriptionSet that subscribes every
+  # namespace to it. It has the built-in meters or, without OpenCost, those of examples.meters.
+  # Disabling it ends no Subscription.
   enabled: false
   # Limits the namespaces, for example {matchLabels: {finops.stakater.com/account: acme}}.
   namespaceSelector: {}
+
+examples:
+  # Without OpenCost, install the CustomMeters cpu, memory, storage and gpu. They need
+  # prometheus.url, and outlive the release.
+  meters: false
+  # Install the PriceBook example-prices. Any other PriceBook takes over from it, and no
+  # month closes on its rates.
+  prices: false
+# Run the collectors at the end of the installation instead of at the next full hour.
+collectAfterInstall: false
 
 certManager:
   # Issue the webhook certificate with cert-manager. Otherwise the chart generates
@@ -250,7 +284,7 @@ podAnnotations: {}
 # The controller's affinity. With several replicas, use it to keep the webhooks
 # available during a node failure.
 affinity: {}
-# Applies to the controller, the billing API, the page and the hook Jobs, but not to the collectors.
+# Applies to the controller, the billing API, the page, PostgreSQL and the hook Jobs, but not to the collectors.
 nodeSelector: {}
 # Applies to the same pods as nodeSelector.
 tolerations: []

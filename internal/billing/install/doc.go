@@ -1,3 +1,4 @@
 // Package install implements the installation steps that Helm and kubectl cannot
-// express: upgrading a chart's CRDs and removing the provider's finalizers.
+// express: upgrading a chart's CRDs, selecting the database, running the collectors for the
+// first time and removing the provider's finalizers.
 package install

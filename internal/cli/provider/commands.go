@@ -24,6 +24,8 @@ var commands = map[string]func(ctx context.Context, args []string, getenv func(s
 	"manifests":   writeManifests,
 
 	"apply-crds":        applyCRDs,
+	"select-database":   selectDatabase,
+	"collect":           collect,
 	"remove-finalizers": removeFinalizers,
 }
 

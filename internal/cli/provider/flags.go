@@ -298,6 +298,8 @@ Commands (no cluster access needed):
 
 Commands that the Helm chart runs in the cluster:
   apply-crds          Create or update the CRDs
+  select-database     Generate the database password, and guard against a switch
+  collect             Run the collectors for the first time
   remove-finalizers   Remove the provider's finalizers after an uninstall
 
 Run "provider-finops COMMAND --help" for details of a command.

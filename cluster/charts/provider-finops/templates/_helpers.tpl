@@ -27,6 +27,56 @@ These return "true" or nothing. They accept the values of an older chart, which
 {{ if or (.Values.prometheus).url (.Values.prometheus).existingSecret }}true{{ end }}
 {{- end }}
 
+{{- define "finops.hasPostgreSQL" -}}
+{{ if (.Values.postgresql).enabled }}true{{ end }}
+{{- end }}
+{{- define "finops.hasExampleMeters" -}}
+{{ if and (.Values.examples).meters (not (include "finops.hasOpenCost" .)) }}true{{ end }}
+{{- end }}
+
+{{/* "true" if lookup works, which it does not under Argo CD or "helm template". */}}
+{{- define "finops.seesCluster" -}}
+{{ if lookup "v1" "Namespace" "" "kube-system" }}true{{ end }}
+{{- end }}
+
+{{/* The name and key of the Secret with the connection string, as JSON. */}}
+{{- define "finops.databaseSecret" -}}
+{{- if include "finops.hasPostgreSQL" . }}
+  {{- dict "name" "finops-operator-postgresql" "key" "POSTGRES_CONNECTION_STRING" | toJson }}
+{{- else }}
+  {{- dict "name" .Values.database.existingSecret "key" .Values.database.existingSecretKey | toJson }}
+{{- end }}
+{{- end }}
+
+{{/* The Offering of billAllNamespaces. Its spec is immutable, so each set of meters has its own. */}}
+{{- define "finops.allNamespacesOffering" -}}
+all-namespaces{{ if include "finops.hasExampleMeters" . }}-prometheus{{ end }}
+{{- end }}
+
+{{/* finops.examples takes (list $ KIND) and returns those objects of examples/starter as a JSON array. */}}
+{{- define "finops.examples" -}}
+{{- $found := list }}
+{{- range include "finops.load" (list (first .) "starter/*.yaml") | fromJsonArray }}
+  {{- if eq .kind (last $) }}{{ $found = append $found . }}{{ end }}
+{{- end }}
+{{- toJson $found }}
+{{- end }}
+
+{{/* Annotations of an object that outlives the release. */}}
+{{- define "finops.keep" -}}
+helm.sh/resource-policy: keep
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+{{- end }}
+
+{{/* The keys in costJobs of the enabled collectors, in the order in which they run, as a JSON array. */}}
+{{- define "finops.collectors" -}}
+{{- $names := list }}
+{{- if and (include "finops.hasOpenCost" .) .Values.costJobs.allocations.enabled }}{{ $names = append $names "allocations" }}{{ end }}
+{{- if and (include "finops.hasPrometheus" .) (dig "meters" "enabled" true .Values.costJobs) }}{{ $names = append $names "meters" }}{{ end }}
+{{- if .Values.costJobs.charges.enabled }}{{ $names = append $names "charges" }}{{ end }}
+{{- toJson $names }}
+{{- end }}
+
 {{/* The names differ so that an upgrade can switch between the two issuers. */}}
 {{- define "finops.webhookSecret" -}}
 {{ ternary "finops-operator-serving-cert" "webhook-server-cert" .Values.certManager.enabled }}

@@ -5,7 +5,10 @@ Helm deletes them when the Job succeeds. The argument is a dict:
   root     the chart's context
   command  the subcommand, which also names the objects
   events   the value of helm.sh/hook
-  rules    the Job's RBAC rules
+  rules    the Job's RBAC rules for the whole cluster
+  local    optional; its RBAC rules for the release namespace
+  args     optional; the subcommand's arguments
+  retries  optional; how often a failed pod is replaced (default 4)
   files    optional; mounted in a directory that is passed to the subcommand
 */}}
 {{- define "finops.hook" -}}
@@ -35,6 +38,29 @@ subjects:
   - kind: ServiceAccount
     name: {{ $name }}
     namespace: {{ $namespace }}
+{{- if .local }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  namespace: {{ $namespace }}
+  {{- include "finops.hookMetadata" (list . $name 0) | nindent 2 }}
+rules: {{- toYaml .local | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  namespace: {{ $namespace }}
+  {{- include "finops.hookMetadata" (list . $name 1) | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $name }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ $name }}
+    namespace: {{ $namespace }}
+{{- end }}
 {{- if .files }}
 ---
 apiVersion: v1
@@ -50,8 +76,9 @@ kind: Job
 metadata:
   namespace: {{ $namespace }}
   {{- include "finops.hookMetadata" (list . $name 2) | nindent 2 }}
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
-  backoffLimit: 4
+  backoffLimit: {{ dig "retries" 4 . }}
   # Helm leaves the Job behind when it times out. It must not start much later.
   activeDeadlineSeconds: 900
   template:
@@ -66,6 +93,7 @@ spec:
           securityContext: {{- include "finops.containerSecurityContext" . | nindent 12 }}
           args:
             - {{ .command }}
+            {{- with .args }}{{ toYaml . | nindent 12 }}{{ end }}
       {{- if .files }}
             - /files
           volumeMounts:

@@ -14,7 +14,8 @@
 {{- $deployment := $objects.Deployment.spec }}
 {{- $pod := merge $deployment.template.spec (include "finops.podSpec" . | fromYaml) }}
 {{- $container := first $pod.containers }}
-{{- $dsn := dict "name" ($api.existingSecret | default $database.existingSecret) "key" $database.existingSecretKey }}
+{{- $dsn := include "finops.databaseSecret" . | fromJson }}
+{{- with $api.existingSecret }}{{ $dsn = dict "name" . "key" $database.existingSecretKey }}{{ end }}
 {{- $env := list (dict "name" "POSTGRES_CONNECTION_STRING" "valueFrom" (dict "secretKeyRef" $dsn)) (dict "name" "CLUSTER_ID" "value" .Values.clusterID) }}
 {{- with $database.schema }}{{ $env = append $env (dict "name" "FINOPS_DB_SCHEMA" "value" .) }}{{ end }}
 {{- $_ := set $container "env" (concat $env (.Values.extraEnv | default list)) }}

@@ -1,11 +1,11 @@
 {{- $types := dict "allocations" "ResourceCostCollection" "charges" "SubscriptionChargeCollection" "meters" "CustomMeterCollection" "monthClose" "MonthClose" }}
 {{- $accounts := dict "allocations" "finops-operator-allocation-runner" "charges" "finops-operator-charge-runner" "meters" "finops-operator-meter-runner" "monthClose" "finops-operator-close-runner" }}
-{{- $hasSource := dict "allocations" (include "finops.hasOpenCost" .) "charges" true "meters" (include "finops.hasPrometheus" .) "monthClose" true }}
+{{- $collectors := include "finops.collectors" . | fromJsonArray }}
 {{- $jobs := dict "meters" (dict "enabled" true "spec" (dict "interval" "1h")) }}
 {{- range $name, $job := .Values.costJobs }}{{ $_ := set $jobs $name $job }}{{ end }}
 {{- range $name, $job := $jobs }}
-{{- if and $job.enabled (get $hasSource $name) }}
-{{- if ne (eq $name "monthClose") (not (empty $job.spec.monthClose)) }}
+{{- if or (has $name $collectors) (and (eq $name "monthClose") $job.enabled) }}
+{{- if ne (eq $name "monthClose") (not (empty (($job.spec.monthClose).issuer).name)) }}
   {{- fail "costJobs.monthClose needs spec.monthClose.issuer.name, and the other CostJobs take no spec.monthClose" }}
 {{- end }}
 ---

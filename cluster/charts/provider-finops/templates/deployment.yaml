@@ -91,8 +91,7 @@ spec:
             - name: POSTGRES_CONNECTION_STRING
               valueFrom:
                 secretKeyRef:
-                  name: {{ $database.existingSecret | quote }}
-                  key: {{ $database.existingSecretKey | quote }}
+                  {{- include "finops.databaseSecret" . | fromJson | toYaml | nindent 18 }}
             {{- if $opencost }}
             - name: OPENCOST_CONNECTION_STRING
               valueFrom:

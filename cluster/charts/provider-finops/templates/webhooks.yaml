@@ -1,11 +1,14 @@
 {{- $configuration := include "finops.load" (list . "webhooks/*.yaml") | fromJsonArray | first }}
-{{- if (.Values.billAllNamespaces).enabled }}
-  {{- /* The chart's Offering is created before the controller serves this webhook, which fails closed. */}}
-  {{- $other := printf "request.operation != 'CREATE' || request.namespace != '%s' || request.name != 'all-namespaces'" .Release.Namespace }}
-  {{- range $configuration.webhooks }}
-    {{- if eq .name "voffering-v1alpha1.kb.io" }}
-      {{- $_ := set . "matchConditions" (list (dict "name" "not-the-offering-of-the-chart" "expression" $other)) }}
-    {{- end }}
+{{- /* The chart's Offering and meters are created before the controller serves these webhooks, which fail closed. */}}
+{{- range $configuration.webhooks }}
+  {{- if and (eq .name "voffering-v1alpha1.kb.io") ($.Values.billAllNamespaces).enabled }}
+    {{- $other := printf "request.operation != 'CREATE' || request.namespace != '%s' || request.name != '%s'" $.Release.Namespace (include "finops.allNamespacesOffering" $) }}
+    {{- $_ := set . "matchConditions" (list (dict "name" "not-the-offering-of-the-chart" "expression" $other)) }}
+  {{- else if and (eq .name "vcustommeter-v1alpha1.kb.io") (include "finops.hasExampleMeters" $) }}
+    {{- $names := list }}
+    {{- range include "finops.examples" (list $ "CustomMeter") | fromJsonArray }}{{ $names = append $names .metadata.name }}{{ end }}
+    {{- $other := printf "request.operation != 'CREATE' || !(request.name in %s)" (toJson $names) }}
+    {{- $_ := set . "matchConditions" (list (dict "name" "not-a-meter-of-the-chart" "expression" $other)) }}
   {{- end }}
 {{- end }}
 {{- if .Values.certManager.enabled }}
