@@ -23,7 +23,7 @@ The cluster is still running, at the simulated time {{.Now}}. In another termina
   kubectl finops explain --account atlas $MONTH
   harness next-hour   # advance to the next full hour and run every CostJob
 
-docs/getting-started.md has more to try. There is no node, so no pods run.
+docs/development/demo.md has more to try. There is no node, so no pods run.
 Manifests and logs: {{.Logs}}
 To stop and remove everything: Ctrl-C here, or kill {{.PID}}
 {{with .Page}}

@@ -71,20 +71,22 @@ func reexecIsolated(t *testing.T) {
 
 // A cluster has a node with the provider's image, PostgreSQL and recorded OpenCost data.
 type cluster struct {
-	t        *testing.T
-	servers  *installation.Installation
-	provider *deployed.Product // Only keeps the simulated time and starts collector Jobs.
-	helmPath string
+	t         *testing.T
+	servers   *installation.Installation
+	provider  *deployed.Product // Only keeps the simulated time and starts collector Jobs.
+	helmPath  string
+	inRelease string // The flag for the release's namespace.
 }
 
-func startCluster(t *testing.T, now time.Time) *cluster {
+// startNode returns a cluster without images.
+func startNode(t *testing.T, now time.Time, namespace string) *cluster {
 	t.Helper()
 	root, err := toolbox.ProjectRoot(".")
 	check(t, err)
 	tools, err := toolbox.Install(t.Context(), "helm", os.Stderr)
 	check(t, err)
 	dir, binary := t.TempDir(), os.Getenv(binaryVariable)
-	c := &cluster{t: t, provider: &deployed.Product{Root: root, Dir: dir}, helmPath: tools.Path("helm")}
+	c := &cluster{t: t, provider: &deployed.Product{Root: root, Dir: dir}, helmPath: tools.Path("helm"), inRelease: "--namespace=" + namespace}
 	c.servers, err = installation.Start(t.Context(), installation.Options{
 		Root: root, Dir: dir, Anchor: now, Now: c.provider.Now, Binary: binary, Node: true, Still: true, Progress: t.Output(),
 	})
@@ -92,10 +94,15 @@ func startCluster(t *testing.T, now time.Time) *cluster {
 	t.Cleanup(c.servers.Stop)
 	c.provider.Kubectl = c.servers.Product.Kubectl
 	t.Cleanup(c.logStateOnFailure)
+	return c
+}
 
-	img, err := image.Build(binary)
+func startCluster(t *testing.T, now time.Time) *cluster {
+	t.Helper()
+	c := startNode(t, now, "billing")
+	img, err := image.Build(os.Getenv(binaryVariable))
 	check(t, err)
-	archive := filepath.Join(dir, "image.tar")
+	archive := filepath.Join(c.provider.Dir, "image.tar")
 	for _, tag := range []string{"old", "new"} {
 		check(t, image.Write(archive, "provider-finops:"+tag, img))
 		check(t, c.servers.Testbed.Node.Import(t.Context(), archive))
@@ -109,8 +116,8 @@ func (c *cluster) logStateOnFailure() {
 	if !c.t.Failed() {
 		return
 	}
-	for _, args := range [][]string{{"get", "pods,events"}, {"logs", "--selector=control-plane", "--tail=30"}, {"logs", "--selector=job-name"}} {
-		c.t.Log(c.provider.Kubectl.Run(context.WithoutCancel(c.t.Context()), append(args, inRelease)...))
+	for _, args := range [][]string{{"get", "pods,events"}, {"logs", "--selector=app.kubernetes.io/name", "--tail=30", "--prefix"}, {"logs", "--selector=job-name"}} {
+		c.t.Log(c.provider.Kubectl.Run(context.WithoutCancel(c.t.Context()), append(args, c.inRelease)...))
 	}
 }
 
