@@ -44,6 +44,10 @@ help: ## List the targets.
 
 ##@ Try and develop
 
+.PHONY: plugin
+plugin: ## Build only kubectl-finops, into _output/bin.
+	go build -ldflags="-s -w" -o $(OUTPUT)/bin/kubectl-finops ./cmd/kubectl-finops
+
 .PHONY: demo
 demo: harness ## Run an end-to-end demo that produces a bill and a PDF (V=1 prints every step; KEEP=1 keeps running, with twenty tenants).
 	@$(HARNESS) demo $(if $(KEEP),--keep) $(if $(filter-out 0,$(V)),--verbose)
