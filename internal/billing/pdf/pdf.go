@@ -146,7 +146,7 @@ func title(s *statement.Statement) string {
 
 // priceMark returns the words that a title gets if the prices are examples.
 func priceMark(s *statement.Statement) string {
-	if s.Preview != nil && s.Preview.ExamplePrices {
+	if s.ExamplePrices {
 		return " at example prices"
 	}
 	return ""

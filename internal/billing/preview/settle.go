@@ -52,7 +52,7 @@ func (r *run) settle(ctx context.Context) (Result, error) {
 	}
 	result.Statements = slices.DeleteFunc(drafts, func(s statement.Statement) bool { return !r.shows(s.Namespace) })
 	for i := range result.Statements {
-		result.Statements[i].Preview.ExamplePrices = r.catalog.example
+		result.Statements[i].ExamplePrices = r.catalog.example
 	}
 	result.Warnings = r.warnings
 	return result, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 // ReasonExamplePrices blocks a close that would bill usage at the rates of a PriceBook with
@@ -38,6 +39,27 @@ func (d *draft) checkExamplePrices(ctx context.Context, snap *store.Snapshot) er
 		if err := d.blockExamples(ctx, snap, month, byMonth[month]); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// markExamples marks the statements that have charges of the month at example rates.
+func (d *draft) markExamples(ctx context.Context, snap *store.Snapshot) error {
+	shown, err := snap.ShowsExamplePrices(ctx, d.Month.Period()) // It avoids a scan of later months.
+	if err != nil || !shown {
+		return err
+	}
+	found, err := snap.ExampleCharges(ctx, d.Month.Period())
+	if err != nil {
+		return err
+	}
+	uids := map[string]bool{}
+	for _, c := range found {
+		uids[c.UID] = true
+	}
+	for i := range d.statements {
+		s := &d.statements[i]
+		s.ExamplePrices = slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return uids[l.UID] })
 	}
 	return nil
 }

@@ -137,3 +137,20 @@ func TestDraftsOfTheRunningMonth(t *testing.T) {
 		return err
 	}))
 }
+
+func TestDraftsAreMarkedUntilRerated(t *testing.T) {
+	f := trial(t)
+	marks := func() (all []string) {
+		f.must(f.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+			drafts, err := statements.Drafts(t.Context(), s, statements.Filter{Month: bill.MonthNamed("2027-01")}, at("2027-02-02"))
+			for _, d := range drafts {
+				all = append(all, fmt.Sprint(d.Namespace, " ", d.ExamplePrices))
+			}
+			return err
+		}))
+		return all
+	}
+	f.want(marks(), "a true")
+	f.must(f.replaceExamples("prices", trialHours, f.cpuPrice("3", false)))
+	f.want(marks(), "a false")
+}

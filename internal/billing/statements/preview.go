@@ -41,6 +41,9 @@ func ReadPreview(ctx context.Context, db *store.Store, q CloseRequest) (Preview,
 		if err := d.complete(ctx, snap); err != nil {
 			return err
 		}
+		if err := d.markExamples(ctx, snap); err != nil {
+			return err
+		}
 		p = Preview{Statements: d.statements, Hold: d.hold, Blockers: d.blockers, Warnings: d.warnings}
 		return nil
 	})
@@ -77,6 +80,9 @@ func Drafts(ctx context.Context, snap *store.Snapshot, f Filter, now time.Time) 
 	d.statements = slices.DeleteFunc(d.statements, func(s statement.Statement) bool {
 		return accountUID != "" && s.AccountUID != accountUID || !inScope(snap, &s)
 	})
+	if err := d.markExamples(ctx, cluster); err != nil {
+		return nil, err
+	}
 	if f.WithoutLines {
 		for i := range d.statements {
 			d.statements[i].Lines = nil

@@ -76,6 +76,9 @@ type Statement struct {
 	IssuerDetails IssuerDetails `json:"issuerDetails,omitzero"`
 	Steps         []Step        `json:"steps,omitempty"` // In the order of the settlement; see [Statement.Describe].
 
+	// ExamplePrices is set only in a draft that has charges at the rates of an example PriceBook.
+	ExamplePrices bool `json:"examplePrices,omitempty"`
+
 	Preview *Preview `json:"-"` // Set only in the drafts of kubectl finops preview.
 
 	Serial  int64        `json:"-"`
@@ -85,8 +88,7 @@ type Statement struct {
 
 // A Preview describes a draft that was computed from Prometheus, without recorded charges.
 type Preview struct {
-	Period        bill.Period // The part of the month that it covers.
-	ExamplePrices bool
+	Period bill.Period // The part of the month that it covers.
 }
 
 // A LineKey identifies a line within a statement.
