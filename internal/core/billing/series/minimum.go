@@ -4,11 +4,8 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"time"
 
-	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
 var secondsPerMinute = decimal.FromInt(60)
@@ -18,6 +15,7 @@ var secondsPerMinute = decimal.FromInt(60)
 type Minimums struct {
 	least    *Gauges
 	counters *Counters
+	reduced  bool // The meter has a subtractQuery, so increases exceed what they have billed.
 
 	shapes  map[string][]keyShape // Of the counters, by namespace.
 	bridges map[Key]*bridges
@@ -30,23 +28,12 @@ func (k Key) shape() keyShape {
 	return keyShape{controllerKind: k.ControllerKind != "", controller: k.Controller != "", pod: k.Pod != "", class: k.Class != ""}
 }
 
-// A bridge is an increase over a gap that began before the [Lead].
-type bridge struct {
-	from   int64 // The time of the earlier sample.
-	minute int
-	amount decimal.Decimal
-}
-
-// bridges are those of one Key.
-type bridges struct {
-	steps   []bridge
-	from    time.Time       // The first hour that they reach into.
-	covered decimal.Decimal // The minimum from then until the window.
-}
-
 // NewMinimums returns an hour without a minimum. The counters must have all their samples.
 func NewMinimums(d *Definition, counters *Counters, spool Spool) *Minimums {
-	m := &Minimums{least: NewGauges(d, counters.window, spool), counters: counters, shapes: map[string][]keyShape{}, bridges: map[Key]*bridges{}}
+	m := &Minimums{
+		least: NewGauges(d, counters.window, spool), counters: counters, reduced: d.SubtractQuery != "",
+		shapes: map[string][]keyShape{}, bridges: map[Key]*bridges{},
+	}
 	for _, one := range counters.all {
 		if !one.carried && !m.hasShape(*one.key) {
 			m.shapes[one.key.Namespace] = append(m.shapes[one.key.Namespace], one.key.shape())
@@ -63,63 +50,6 @@ func (m *Minimums) Add(s *Series) error {
 		s.Samples[i].Value = s.Samples[i].Value.Mul(secondsPerMinute)
 	}
 	return m.least.Add(s)
-}
-
-// Earlier calls read for each earlier hour that a gap of the counters reaches into. read must pass
-// the result of the query at the end of each minute of that hour to add.
-//
-// Those hours have billed their minimum, which may have covered the increase over the gap.
-func (m *Minimums) Earlier(read func(w Window, add func(*Series) error) error) error {
-	first, err := m.findBridges()
-	if err != nil {
-		return err
-	}
-	for h := first; h.Before(m.counters.window.Start); h = h.Add(hour.Length) {
-		err := read(Window{Start: h, Minutes: charge.MinutesPerHour}, func(s *Series) error {
-			b := m.bridges[m.least.checker.key(s.Labels)]
-			if b == nil || h.Before(b.from) {
-				return nil
-			}
-			for _, sample := range s.Samples {
-				b.covered = b.covered.Add(sample.Value.Mul(secondsPerMinute))
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// findBridges returns the first hour that a bridge reaches into, or else the window's.
-func (m *Minimums) findBridges() (time.Time, error) {
-	c := m.counters
-	first := c.window.Start
-	if err := c.prepare(); err != nil {
-		return first, err
-	}
-	for _, one := range c.all {
-		if !one.returned && !one.irregular {
-			continue
-		}
-		w, err := c.walk(one, nil)
-		if err != nil {
-			return first, err
-		}
-		if w.bridge.amount.Sign() == 0 {
-			continue
-		}
-		b := m.bridges[*one.key]
-		if b == nil {
-			b = &bridges{from: c.window.Start}
-			m.bridges[*one.key] = b
-		}
-		b.steps = append(b.steps, w.bridge)
-		b.from = hour.Earlier(b.from, hour.Of(time.UnixMilli(w.bridge.from)))
-		first = hour.Earlier(first, b.from)
-	}
-	return first, nil
 }
 
 // Rows is like counted, which is [Counters.Rows] or [Counters.RowsLess] of the counters. A row has
@@ -209,24 +139,6 @@ func (r *raising) addUnused(before *Key) error {
 		}
 	}
 	return nil
-}
-
-// deductCovered lowers the increases over gaps by the minimum of the earlier hours. It is unknown
-// in which hour they were used, so this is the lowest reading.
-func (r *raising) deductCovered(row *Row) {
-	b := r.bridges[row.Key]
-	if b == nil {
-		return
-	}
-	var taken decimal.Decimal
-	for _, step := range b.steps {
-		amount := b.covered.Sub(taken)
-		if step.amount.Cmp(amount) < 0 {
-			amount = step.amount
-		}
-		taken = taken.Add(amount.Sub(row.deduct(step.minute, amount)))
-	}
-	r.uncounted.Add(Finding{taken, len(b.steps), row.Key})
 }
 
 func (r *raising) emit(row *Row) error {

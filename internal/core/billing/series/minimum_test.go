@@ -29,6 +29,7 @@ func TestMinimums(t *testing.T) {
 		meter                       series.Definition
 		minutes                     int
 		counters, subtracted, least []string
+		starts                      []string
 		carried                     int64
 		want                        []string
 		doubt                       string
@@ -83,6 +84,41 @@ func TestMinimums(t *testing.T) {
 			counters: []string{a + " -90m:1000 30s:5000 90s:5200"}, least: []string{a + level(-179, 2, "1")},
 			want: []string{"n/a 200: 0 200 0*58"}, uncounted: 4000,
 		},
+		"GapAfterHighUse": {
+			reason:   "The previous hour has billed its use of 6000, so its minimum of 3600 has covered nothing.",
+			counters: []string{a + " -60m:1000 -35m:4000 -10m:7000 10m:9400"}, least: []string{a + level(-59, 2, "1")},
+			want: []string{"n/a 2400: 0*10 2400 0*49"},
+		},
+		"GapAfterSomeUse": {
+			reason:   "The previous hour has used 3000 of its minimum of 3600.",
+			counters: []string{a + " -60m:1000 -35m:2500 -10m:4000 10m:5200"}, least: []string{a + level(-59, 2, "1")},
+			want: []string{"n/a 600: 0*10 600 0*49"}, uncounted: 600,
+		},
+		"ShortJob": {
+			reason:   "A Job that uses its request for three minutes pays for three: two in the previous hour and one in this.",
+			counters: []string{a + " -110s:10 -50s:70 10s:130 70s:180"}, starts: []string{a + " 0s:@-2m"}, least: []string{a + level(-1, 1, "1")},
+			want: []string{"n/a 60: 10 50 0*58"},
+		},
+		"ShortJobAboveItsMinimum": {
+			reason:   "The previous hour has billed its use of 140, and no more.",
+			counters: []string{a + " -110s:20 -50s:140 10s:260 70s:360"}, starts: []string{a + " 0s:@-2m"}, least: []string{a + level(-1, 1, "1")},
+			want: []string{"n/a 220: 120 100 0*58"},
+		},
+		"JobInThreeHours": {
+			reason:   "A Job that uses its request for 63 minutes has paid for 62 before this hour.",
+			counters: []string{a + " -110s:3610 -50s:3670 10s:3730 70s:3780"}, starts: []string{a + " 0s:@-62m"}, least: []string{a + level(-61, 1, "1")},
+			want: []string{"n/a 60: 10 50 0*58"},
+		},
+		"Predecessor": {
+			reason:   "An earlier pod of the same name may have used the previous hour's minimum.",
+			counters: []string{a + " -110s:20 -50s:140 10s:260 70s:360"}, starts: []string{a + " 0s:@-2m"}, least: []string{a + level(-59, 1, "1")},
+			want: []string{"n/a 220: 120 100 0*58"},
+		},
+		"FirstScrapeInNextHour": {
+			reason:   "The previous hour has billed 60 without a sample.",
+			counters: []string{a + " 10s:50 70s:100"}, starts: []string{a + " 0s:@-40s"}, least: []string{a + level(0, 1, "1")},
+			want: []string{"n/a 60: 60 0*59"},
+		},
 		"GapWithoutMinimum": {
 			reason:   "Nothing was billed during the gap.",
 			counters: []string{a + " -90m:1000 30s:5000 90s:5200"}, least: []string{a + level(1, 2, "1")}, want: []string{"n/a 4200: 4000 200 0*58"},
@@ -96,7 +132,7 @@ func TestMinimums(t *testing.T) {
 			if tc.minutes > 0 {
 				w.Minutes = tc.minutes
 			}
-			counters, err := read(t, d, w, parse(t, tc.counters...), nil)
+			counters, err := read(t, d, w, parse(t, tc.counters...), parse(t, tc.starts...))
 			must(t, err)
 			must(t, counters.Carry(series.Key{Namespace: "n", Pod: "a"}, decimal.FromInt(tc.carried)))
 			subtracted, err := read(t, d, w, parse(t, tc.subtracted...), nil)

@@ -37,7 +37,10 @@ type walk struct {
 	uncounted decimal.Decimal
 	dropped   decimal.Decimal // See [screen].
 	doubts    []Doubt
-	bridge    bridge
+
+	bridge  bridge          // The first increase of the hour, if it can have begun earlier.
+	opening decimal.Decimal // What the counter has counted since its start, until the hour.
+	spent   decimal.Decimal // The increases within the hour of the last sample before this hour.
 }
 
 // copyState is the last sample of a copy. Its epoch is zero before the first.
@@ -49,8 +52,15 @@ type copyState struct {
 func (w *walk) run(samples []copySample) {
 	copies := make([]copyState, len(w.parts))
 	for _, s := range samples {
+		previous := w.levelAt
 		if own := &copies[s.copy]; w.step(s, *own) {
 			*own = copyState{w.epoch, s.Value}
+		}
+		if s.At < w.start {
+			w.opening = w.level.Add(w.prior)
+			if previous/hourMillis != w.levelAt/hourMillis { // An earlier hour may have covered this step.
+				w.spent = decimal.Decimal{}
+			}
 		}
 		if w.profile != nil && s.At >= w.start {
 			minute := (s.At - w.start) / minuteMillis
@@ -152,12 +162,13 @@ func (w *walk) begin(at int64) {
 
 func (w *walk) count(at int64, amount decimal.Decimal) {
 	if at < w.start {
+		w.spent = w.spent.Add(amount)
 		return
 	}
 	minute := int((at - w.start) / minuteMillis)
 	w.minutes[minute] = w.minutes[minute].Add(amount)
-	if w.epoch > 0 && w.levelAt < w.start-leadMillis {
-		w.bridge = bridge{from: w.levelAt, minute: minute, amount: amount}
+	if w.levelAt < w.start {
+		w.bridge = bridge{from: w.levelAt, minute: minute, amount: amount, gap: w.epoch > 0 && w.levelAt < w.start-leadMillis}
 	}
 }
 
