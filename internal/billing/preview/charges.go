@@ -136,8 +136,14 @@ func (r *run) chargeFixed(ctx context.Context) error {
 				return fmt.Errorf("subscription %q: %w", p.version.UID, err)
 			}
 		}
-		if hasFee && schedule.Ticks(r.Period.To) == 0 {
-			notDue.add(p.version.UID, "the fee is left out, because it is due at the end of its period of "+fee.Period.String()+", after the preview")
+		if !hasFee || !hours.Current || !r.shows(p.version.Namespace) {
+			continue
+		}
+		reason := " is left out, because it is due at the end of its period of " + fee.Period.String() + ", after the preview"
+		if ticks := schedule.Ticks(r.Period.To); ticks == 0 {
+			notDue.add(p.version.UID, "the fee"+reason)
+		} else if paid := schedule.Boundary(ticks); paid.Before(r.Period.To) {
+			notDue.add(p.version.UID, "the fee from "+paid.UTC().Format(time.RFC3339)+reason)
 		}
 	}
 	r.warnOf("Subscription", notDue)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -92,7 +93,47 @@ func (p *payers) discover(namespace string) bool {
 }
 
 // cover creates the members of the sets in new namespaces, and activates all that can be.
+// A namespace that another Subscription meters gets its member when that has ended.
 func (r *run) cover(names []string) error {
+	p := &r.payers
+	skipped := r.decideSets(names, r.Period.From)
+	for at := p.nextRelease(r.Period.From); len(skipped) > 0 && !at.IsZero() && at.Before(r.Period.To); at = p.nextRelease(at) {
+		before := skipped
+		skipped = r.decideSets(slices.Collect(maps.Keys(before)), at)
+		for namespace, notes := range before {
+			if skipped[namespace] == nil {
+				p.skip(namespace, notes, " until "+at.UTC().Format(time.RFC3339))
+			}
+		}
+	}
+	for namespace, notes := range skipped {
+		p.skip(namespace, notes, "")
+	}
+	return r.addPayers()
+}
+
+func (p *payers) skip(namespace string, notes []string, until string) {
+	for _, note := range notes {
+		p.skipped.add(namespace, note+until)
+	}
+}
+
+// nextRelease returns the first time after another at which the sets stop waiting for the
+// successor of a Subscription that has ended, or zero.
+func (p *payers) nextRelease(after time.Time) (next time.Time) {
+	for _, dates := range p.dates {
+		at := dates.End.Add(sets.SettleTime)
+		if at.After(after) && (next.IsZero() || at.Before(next)) {
+			next = at
+		}
+	}
+	return next
+}
+
+// decideSets adds the members that the sets create at a time in namespaces that have none. It
+// returns why they skip the namespaces that still have none.
+func (r *run) decideSets(names []string, at time.Time) map[string][]string {
+	r.payers.setStatus(at)
 	namespaces := make([]metav1.PartialObjectMetadata, len(names))
 	for i, name := range names {
 		namespaces[i].Name = name
@@ -103,10 +144,11 @@ func (r *run) cover(names []string) error {
 		offerings = append(offerings, o.Offering)
 	}
 	c := sets.NewCluster(slices.Clone(r.Manifests.Sets), namespaces, offerings, r.payers.objects)
-	c.Now = r.Period.From
-	c.Wall = r.Period.From
+	c.Now = at
+	c.Wall = at
 	c.OpenMembers = func(ref.Key) []sets.OpenMember { return nil }
 	var created []v1alpha1.Subscription
+	skipped := map[string][]string{}
 	for i := range c.Sets {
 		set := &c.Sets[i]
 		if !objects.SetEnabled(set) {
@@ -118,7 +160,7 @@ func (r *run) cover(names []string) error {
 			r.warnf("SubscriptionSet %s creates no Subscriptions (%s)", set.Name, plan.Ready.Reason)
 		}
 		for _, note := range plan.Skipped {
-			r.payers.skipped.add(note.Namespace, "skipped by SubscriptionSet "+set.Name+" ("+note.Reason+")")
+			skipped[note.Namespace] = append(skipped[note.Namespace], "skipped by SubscriptionSet "+set.Name+" ("+note.Reason+")")
 		}
 		for _, w := range plan.Writes {
 			if w.Before == nil {
@@ -126,9 +168,16 @@ func (r *run) cover(names []string) error {
 			}
 		}
 	}
+	for i := range created {
+		created[i].Spec.StartsAt = &metav1.Time{Time: at}
+		if namespace := created[i].Namespace; skipped[namespace] != nil { // By another set.
+			r.payers.skip(namespace, skipped[namespace], "")
+			delete(skipped, namespace)
+		}
+	}
 	r.add(created)
 	r.resolve()
-	return r.addPayers()
+	return skipped
 }
 
 // add evaluates the gates that depend on neither dates nor relatives.
@@ -160,15 +209,20 @@ func (r *run) add(subscriptions []v1alpha1.Subscription) {
 	}
 }
 
-// resolve replays the dates of the families. The sets decide as of the start of the period, so
-// only what is active then gets a status.
-func (r *run) resolve() {
-	p := &r.payers
-	p.dates = timeline.Resolve(p.members, nil, r.Period.To)
-	for i := range p.objects {
-		if p.dates[i].Start.Equal(r.Period.From) {
-			p.objects[i].Status.ActivatedAt = &metav1.Time{Time: r.Period.From}
+// resolve replays the dates of the families.
+func (r *run) resolve() { r.payers.dates = timeline.Resolve(r.payers.members, nil, r.Period.To) }
+
+// setStatus shows the sets the Subscriptions as of a time. One that is about to start counts as active.
+func (p *payers) setStatus(at time.Time) {
+	for i, dates := range p.dates {
+		status := v1alpha1.SubscriptionStatus{}
+		if !dates.Start.IsZero() && dates.Start.Before(at.Add(sets.SettleTime)) {
+			status.ActivatedAt = &metav1.Time{Time: dates.Start}
 		}
+		if !dates.End.IsZero() && !dates.End.After(at) {
+			status.DeactivatedAt = &metav1.Time{Time: dates.End}
+		}
+		p.objects[i].Status = status
 	}
 }
 

@@ -87,6 +87,7 @@ func Run(ctx context.Context, q Request) (Result, error) {
 	if err := r.chargeFixed(ctx); err != nil {
 		return Result{}, err
 	}
+	r.warnOfRates()
 	r.warnOfPayers()
 	r.warnOfLeaks()
 	return r.settle(ctx)

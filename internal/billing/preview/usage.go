@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/measure"
+	"github.com/provider-finops/provider-finops/internal/billing/sets"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
@@ -134,13 +135,13 @@ func (r *run) eachHour(ctx context.Context, visit func(*measuredHour) error) err
 	return nil
 }
 
-// dividedHours returns, by Unix time, those in which a Subscription can start or end. The members
-// of sets have no dates of their own.
+// dividedHours returns, by Unix time, those in which a Subscription can start or end. A member of a
+// set that is added later starts with the period, with a relative, or after another has ended.
 func (r *run) dividedHours() map[int64]bool {
 	divided := map[int64]bool{}
 	for i := range r.payers.members {
 		m := &r.payers.members[i]
-		for _, t := range []time.Time{m.StartsAt, m.EndsAt} {
+		for _, t := range []time.Time{m.StartsAt, m.EndsAt, m.EndsAt.Add(sets.SettleTime)} {
 			if h := hour.Of(t); !h.Equal(t) {
 				divided[h.Unix()] = true
 			}

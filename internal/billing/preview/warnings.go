@@ -40,7 +40,32 @@ func (r *run) warnOfPayers() {
 			p.skipped.add(name, "not found in the cluster or the manifests, so the preview assumes no labels")
 		}
 	}
+	for _, name := range r.Only {
+		if !slices.ContainsFunc(p.active, func(each *payer) bool { return each.version.Namespace == name }) {
+			p.skipped.add(name, "nothing is shown, because no Subscription in it is active in the period")
+		}
+	}
 	r.warnOf("namespace", p.skipped)
+}
+
+// warnOfRates reports the rates of meters that do not exist. The example prices have one for each
+// shipped meter, whether it is used or not.
+func (r *run) warnOfRates() {
+	c := &r.catalog
+	if c.example {
+		return
+	}
+	var unknown []string
+	for _, book := range c.books {
+		for _, rate := range book.Custom {
+			if _, exists := c.meters[rate.Meter]; !exists {
+				unknown = append(unknown, string(rate.Meter))
+			}
+		}
+	}
+	if len(unknown) > 0 {
+		r.warnf("PriceBook %s: the rates for %s price nothing, because there is no such CustomMeter; the shipped meters apply only if -f has none", c.book.Key, abridge(unknown))
+	}
 }
 
 // usesLabels reports whether the labels of namespaces can change the result.

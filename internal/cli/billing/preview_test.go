@@ -182,6 +182,27 @@ func testPreviewManifests(t *testing.T, server string) {
 			reason: "A set does not bill usage twice.", manifests: plain + diskSet("") + diskSubscription("shop", ""),
 			rows: "lab,3 shop,12", warning: "namespace shop: skipped by SubscriptionSet all (AlreadyMetered)",
 		},
+		"SetTakesOver": {
+			reason:    "A set subscribes a namespace a minute after its own Subscription has ended: 1 + 119/60 hours at 4.00.",
+			manifests: plain + diskSet("") + diskSubscription("shop", "endsAt: 2027-02-03T10:00:00Z"),
+			rows:      "lab,3 shop,11.933333", warning: "skipped by SubscriptionSet all (AlreadyMetered) until 2027-02-03T10:01:00Z",
+		},
+		"SetAndSuccessor": {
+			reason: "A set waits until the successor has ended too.",
+			manifests: plain + diskSet("") + diskSubscription("shop", "endsAt: 2027-02-03T10:00:00Z") +
+				strings.Replace(diskSubscription("shop", "startsAt: 2027-02-03T10:00:00Z, endsAt: 2027-02-03T11:29:00Z"), "name: disks", "name: next", 1),
+			rows: "lab,3 shop,11.933333", warning: "until 2027-02-03T11:30:00Z",
+		},
+		"LastFeePeriod": {
+			reason:    "The hour after the last boundary is not charged yet.",
+			manifests: diskPrices + diskOffering("subscriptionFee: {tickAlignment: ActivatedAt, period: 2h, priceMicros: 1000000}") + diskSet(""),
+			rows:      "lab,4 shop,13", warning: "the fee from 2027-02-03T11:00:00Z is left out",
+		},
+		"RateWithoutMeter": {
+			reason: "One's own meter replaces the shipped ones.", manifests: strings.Replace(diskPrices, "customRates: [", `customRates: [{meter: cpu, price: "1"}, `, 1),
+			rows: "lab,3 shop,12", warning: "the rates for cpu price nothing",
+		},
+		"UnknownNamespace": {reason: "An empty result is explained.", manifests: diskPrices, args: []string{"-n", "shpo"}, warning: "namespace shpo: nothing is shown"},
 		"Twice": {
 			reason: "A set does not wait for a later Subscription.", manifests: plain + diskSet("") + diskSubscription("shop", "startsAt: 2027-02-03T11:00:00Z"),
 			rows: "lab,3 shop,16", warning: "4 Disk-Hours in shop are charged to several Subscriptions",
