@@ -180,7 +180,8 @@ func TestMonthEndGuide(t *testing.T) {
 
 	db.Exec(strings.Join(grants[2:], ""))
 	// The data starts in mid-January and has workloads without a Subscription. No CostJob delivers.
-	expected := regexp.MustCompile(`Warning: (NotCollected|UsageUnbilled|no run has had a destination) `)
+	// The re-rating of example prices overlaps the guide's earlier one.
+	expected := regexp.MustCompile(`Warning: (NotCollected|UsageUnbilled|no run has had a destination|this replaces the prices of re-rating web-fee-2027-01) `)
 	var output strings.Builder
 	for _, command := range regexp.MustCompile(`(?m)^kubectl finops (.*)`).FindAllStringSubmatch(guide, -1) {
 		got := runPlugin(t, dsn.String(), shellWords(command[1])...).wantCode(t, 0)

@@ -29,7 +29,7 @@ func (l *warningLog) HandleWarningHeader(_ int, _, text string) {
 	l.reasons = append(l.reasons, reason)
 }
 
-// Likely mistakes are admitted with a warning, and the shipped examples cause none.
+// Likely mistakes are admitted with a warning, and of the shipped examples only the example prices cause any.
 func TestAdmissionWarnings(t *testing.T) {
 	served := serve(t, apitest.NewWebhookEndpoint(t), billingwebhook.Settings{})
 	log, config := &warningLog{}, rest.CopyConfig(apitest.Config(t))
@@ -131,7 +131,11 @@ func TestAdmissionWarnings(t *testing.T) {
 				t.Fatal(err)
 			}
 			u.SetNamespace(f.ns)
-			expect(file, f.Create(ctx, u, client.DryRunAll))
+			var want []string
+			if strings.HasSuffix(file, "starter/20-prices.yaml") { // Its four meters do not exist here.
+				want = []string{"ExamplePrices", "UnknownMeter", "UnknownMeter", "UnknownMeter", "UnknownMeter"}
+			}
+			expect(file, f.Create(ctx, u, client.DryRunAll), want...)
 			checked++
 		}
 	}
