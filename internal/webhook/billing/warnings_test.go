@@ -135,7 +135,9 @@ func TestAdmissionWarnings(t *testing.T) {
 			if strings.HasSuffix(file, "starter/20-prices.yaml") { // Its four meters do not exist here.
 				want = []string{"ExamplePrices", "UnknownMeter", "UnknownMeter", "UnknownMeter", "UnknownMeter"}
 			}
-			expect(file, f.Create(ctx, u, client.DryRunAll), want...)
+			err := f.Create(ctx, u, client.DryRunAll)
+			slices.Sort(log.reasons) // The API server calls a kind's webhooks concurrently.
+			expect(file, err, want...)
 			checked++
 		}
 	}
