@@ -77,8 +77,8 @@ func (r FirstRun) succeeded(ctx context.Context, c client.Client) (bool, error) 
 	return true, nil
 }
 
-// awaitUsage waits for the set's Subscriptions and for the end of their first minute, before
-// which they have no usage. If they stay inactive, the run still tests the collectors.
+// awaitUsage waits for the set's Subscriptions and for the end of their first whole minute.
+// If they stay inactive, the run still tests the collectors.
 func (r FirstRun) awaitUsage(ctx context.Context, c client.Client, out io.Writer) {
 	fmt.Fprintln(out, "waiting for the Subscriptions of SubscriptionSet", r.Set)
 	limited, cancel := context.WithTimeout(ctx, activationTimeout)
@@ -91,12 +91,17 @@ func (r FirstRun) awaitUsage(ctx context.Context, c client.Client, out io.Writer
 		fmt.Fprintf(out, "only %d of %d Subscriptions are active; see kubectl describe subscriptionset %s\n", set.Status.Active, set.Status.Selected, r.Set)
 		return
 	}
-	fmt.Fprintln(out, "waiting for the end of the minute")
-	now := r.Clock.Now()
+	fmt.Fprintln(out, "waiting for the first whole minute of usage")
 	select {
 	case <-ctx.Done():
-	case <-r.Clock.After(now.Truncate(time.Minute).Add(time.Minute + sampleDelay).Sub(now)):
+	case <-r.Clock.After(untilMeasured(r.Clock.Now())):
 	}
+}
+
+// untilMeasured returns the time until Prometheus has a whole minute that starts after now.
+// The rest of the current minute can end before the first scrape of the release's pods.
+func untilMeasured(now time.Time) time.Duration {
+	return now.Truncate(time.Minute).Add(2*time.Minute + sampleDelay).Sub(now)
 }
 
 // runOnce is like "kubectl create job --from", and waits for the result.
