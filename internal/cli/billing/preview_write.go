@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -43,16 +44,29 @@ func (o *options) writeInstallation(dir string, p *preview.Result, values []byte
 			return fmt.Errorf("cannot use --write: %w", err)
 		}
 	}
-	namespace, _, _ := strings.Cut(p.PriceBook, "/")
-	fmt.Fprintf(o.Stderr, `
-Wrote %[1]s. Complete what %[2]s marks as required. To bill the same from now on:
-  helm install provider-finops CHART -n %[3]s --create-namespace --wait -f %[2]s
-  kubectl apply -f %[1]s
-`, shellWord(filepath.Clean(dir)), shellWord(filepath.Join(dir, valuesFile)), namespace)
-	if p.ExamplePrices {
-		fmt.Fprintln(o.Stderr, "No month closes on example prices: enter yours in 20-prices.yaml, and remove spec.example.")
-	}
+	fmt.Fprint(o.Stderr, installationSteps(dir, p, values))
 	return nil
+}
+
+// installationSteps tells how to install what writeInstallation saved.
+func installationSteps(dir string, p *preview.Result, values []byte) string {
+	path := func(name string) string { return shellWord(filepath.Join(dir, name)) }
+	var steps strings.Builder
+	fmt.Fprintf(&steps, "\nWrote %s.\n", path(""))
+	if bytes.Contains(values, []byte("# Required:")) {
+		fmt.Fprintf(&steps, "Complete what %s marks as required.\n", path(valuesFile))
+	}
+	if p.ExamplePrices {
+		fmt.Fprintf(&steps, "No month closes on example prices: enter yours in %s, and remove spec.example.\n", path("20-prices.yaml"))
+	}
+	namespace, _, _ := strings.Cut(p.PriceBook, "/")
+	fmt.Fprintf(&steps, `To bill the same from now on, set REGISTRY to one that your nodes can pull from, and run in the checkout:
+  make push VERSION=v0.2.0 REGISTRY="$REGISTRY"
+  helm install provider-finops "oci://$REGISTRY/charts/provider-finops" --version 0.2.0 -n %s --create-namespace --wait -f %s
+  kubectl apply -f %s
+The first amounts appear after the next full hour.
+`, namespace, path(valuesFile), path(""))
+	return steps.String()
 }
 
 func writeNewFile(path string, data []byte) error {
