@@ -256,7 +256,7 @@ func (t table) line(l *statement.Line, printed []statement.Row) (rows []row) {
 const closingNote = "This statement does not include tax, and is not a tax invoice. Dates are in UTC. " +
 	"Amounts are rounded so that they add up to the total, so one can differ slightly from quantity × unit price."
 
-const draftNote = "This draft is not a request for payment. It has only final charges, and can change until the month is closed."
+const draftNote = "This draft is not a request for payment. Its amounts can change until the month is closed."
 
 const previewNote = "This draft is not a request for payment. It is a preview from the data in Prometheus, and nothing was charged."
 
