@@ -48,10 +48,10 @@ func (f *prometheusFlags) config(getenv func(string) string) prometheus.Config {
 func (f *prometheusFlags) client(getenv func(string) string) (*prometheus.Client, error) {
 	c := f.config(getenv)
 	switch {
-	case c.URL == "":
-		return nil, bill.Invalidf("pass --prometheus-url or set PROMETHEUS_URL, for example to http://localhost:9090 after kubectl port-forward")
 	case f.timeout <= 0:
 		return nil, bill.Invalidf("invalid --prometheus-timeout %s: use a duration such as 90s", f.timeout)
+	case c.URL == "":
+		return nil, bill.Invalidf("pass --prometheus-url or set PROMETHEUS_URL, for example to http://localhost:9090 after kubectl port-forward")
 	}
 	client, err := prometheus.New(c)
 	if err != nil {
