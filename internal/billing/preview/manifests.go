@@ -208,3 +208,15 @@ func checkOffering(o *v1alpha1.Offering) error {
 
 // nameOf returns NAMESPACE/NAME, which is also the uid of an object in a preview.
 func nameOf(o metav1.Object) string { return o.GetNamespace() + "/" + o.GetName() }
+
+// OffersMeter reports whether an Offering bills a custom meter.
+func (m *Manifests) OffersMeter(name string) bool {
+	for i := range m.Offerings {
+		for _, offered := range m.Offerings[i].Spec.Pricing.CustomMeters {
+			if string(offered.Name) == name {
+				return true
+			}
+		}
+	}
+	return false
+}

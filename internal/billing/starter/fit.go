@@ -20,6 +20,9 @@ type Plan struct {
 	// requested one. They belong in manifests that bill from now on.
 	Unused []v1alpha1.CustomMeter
 
+	// Lacking are the shipped meters whose metrics Prometheus does not have in the period.
+	Lacking []v1alpha1.CustomMeter
+
 	// Missing says what cannot be measured or may be wrong, each with its remedy.
 	Missing []string
 }
@@ -68,6 +71,12 @@ func Fit(ctx context.Context, source measure.Source, from, to time.Time) (Plan, 
 	f.fitGPU()
 	if f.err != nil {
 		return Plan{}, fmt.Errorf("cannot find out which metrics Prometheus has: %w", f.err)
+	}
+	fitted := slices.Concat(f.plan.Meters, f.plan.Unused)
+	for _, m := range []v1alpha1.CustomMeter{s.cpu, s.memory, s.storage, s.gpu} {
+		if !slices.ContainsFunc(fitted, func(other v1alpha1.CustomMeter) bool { return other.Name == m.Name }) {
+			f.plan.Lacking = append(f.plan.Lacking, m)
+		}
 	}
 	return f.plan, nil
 }

@@ -146,9 +146,12 @@ func (o *options) addDefaults(ctx context.Context, in *previewInput) error {
 	if len(plan.Meters) == 0 && len(m.Offerings) == 0 {
 		return fmt.Errorf("nothing can be measured in %s; check the period and the server, or pass your own meters with -f\n%s", in.Period.Range(), strings.Join(plan.Missing, "\n"))
 	}
-	m.Meters = slices.Concat(plan.Meters, plan.Unused)
-	for i := range plan.Unused {
-		in.Unused = append(in.Unused, plan.Unused[i].Name)
+	// Without one of its meters, an Offering is not ready, and its fee and other meters are not billed.
+	needed := slices.DeleteFunc(plan.Lacking, func(lacking v1alpha1.CustomMeter) bool { return !m.OffersMeter(lacking.Name) })
+	empty := slices.Concat(plan.Unused, needed)
+	m.Meters = slices.Concat(plan.Meters, empty)
+	for i := range empty {
+		in.Unused = append(in.Unused, empty[i].Name)
 	}
 	in.warnings = append(in.warnings, plan.Missing...)
 	return nil
