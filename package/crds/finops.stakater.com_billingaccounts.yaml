@@ -192,19 +192,38 @@ spec:
                         Meters limits the credit to these meters; subscription names the fee. If omitted, it
                         pays for all, and for a shortfall to the minimum.
                       items:
-                        description: An AnyMeterName is subscription for the fee,
-                          a built-in meter or a CustomMeter.
-                        maxLength: 63
+                        description: |-
+                          An AnyMeterName is subscription for the fee, a built-in meter or a CustomMeter. That of a
+                          CustomMeter can have a class, as in storage/ssd.
+                        maxLength: 192
                         type: string
                         x-kubernetes-validations:
                         - message: must be subscription, a built-in meter such as
                             cpuHour, or the name of a CustomMeter
                           rule: self in ['cpuHour', 'gpuHour', 'ramGbHour', 'pvGbHour',
-                            'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(/.+)?$')
                       maxItems: 106
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
+                    offerings:
+                      description: |-
+                        Offerings limits the credit to the Subscriptions to these Offerings. If omitted, it
+                        applies to all.
+                      items:
+                        description: An OfferingName is the namespace and name of
+                          an Offering, such as catalogue/business.
+                        maxLength: 317
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    recurring:
+                      description: Recurring grants the amount anew in each month.
+                        What a month leaves does not carry over.
+                      type: boolean
                     until:
                       description: Until is the last month, inclusive.
                       maxLength: 16
@@ -253,16 +272,31 @@ spec:
                         Meters limits the discount to these meters; subscription names the fee. If omitted,
                         it applies to all.
                       items:
-                        description: An AnyMeterName is subscription for the fee,
-                          a built-in meter or a CustomMeter.
-                        maxLength: 63
+                        description: |-
+                          An AnyMeterName is subscription for the fee, a built-in meter or a CustomMeter. That of a
+                          CustomMeter can have a class, as in storage/ssd.
+                        maxLength: 192
                         type: string
                         x-kubernetes-validations:
                         - message: must be subscription, a built-in meter such as
                             cpuHour, or the name of a CustomMeter
                           rule: self in ['cpuHour', 'gpuHour', 'ramGbHour', 'pvGbHour',
-                            'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(/.+)?$')
                       maxItems: 106
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    offerings:
+                      description: |-
+                        Offerings limits the discount to the Subscriptions to these Offerings. If omitted, it
+                        applies to all.
+                      items:
+                        description: An OfferingName is the namespace and name of
+                          an Offering, such as catalogue/business.
+                        maxLength: 317
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      maxItems: 100
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
@@ -391,6 +425,118 @@ spec:
                     {finops.stakater.com/account: acme}'
                   rule: has(self.matchLabels) && size(self.matchLabels) > 0 || has(self.matchExpressions)
                     && size(self.matchExpressions) > 0
+              surcharges:
+                description: Surcharges add a percentage of the charges after discounts.
+                  Each is a line of its own.
+                items:
+                  description: A Surcharge adds a percentage of the charges after
+                    discounts, such as for a support plan.
+                  properties:
+                    currency:
+                      description: Currency of the minimum. If omitted, it is that
+                        of the account's charges.
+                      maxLength: 16
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be an ISO 4217 code of three capital letters,
+                          such as EUR
+                        rule: self.matches('^[A-Z]{3}$') && self != 'XXX'
+                    displayName:
+                      description: DisplayName names the surcharge on statements.
+                        If omitted, the id does.
+                      maxLength: 200
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be one line without control characters, such
+                          as Acme GmbH
+                        rule: '!self.matches(''[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]'')'
+                    from:
+                      description: From is the first month.
+                      maxLength: 16
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a month such as 2027-01
+                        rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                    id:
+                      description: ID identifies the surcharge.
+                      maxLength: 63
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be lowercase letters, digits, dots and hyphens,
+                          such as contract-2027
+                        rule: self.matches('^[a-z0-9][-a-z0-9.]*$')
+                    meters:
+                      description: |-
+                        Meters limits the charges that count to these meters; subscription names the fee. If
+                        omitted, all count.
+                      items:
+                        description: |-
+                          An AnyMeterName is subscription for the fee, a built-in meter or a CustomMeter. That of a
+                          CustomMeter can have a class, as in storage/ssd.
+                        maxLength: 192
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be subscription, a built-in meter such as
+                            cpuHour, or the name of a CustomMeter
+                          rule: self in ['cpuHour', 'gpuHour', 'ramGbHour', 'pvGbHour',
+                            'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(/.+)?$')
+                      maxItems: 106
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    minimum:
+                      description: Minimum is the least that the surcharge adds to
+                        a month.
+                      maxLength: 37
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a quoted plain decimal below a trillion,
+                          such as "800.00"
+                        rule: self.matches('^[0-9]{1,12}([.][0-9]{1,18})?$')
+                    offerings:
+                      description: |-
+                        Offerings limits the surcharge to the Subscriptions to these Offerings. If omitted, it
+                        applies to all.
+                      items:
+                        description: An OfferingName is the namespace and name of
+                          an Offering, such as catalogue/business.
+                        maxLength: 317
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                      maxItems: 100
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    percent:
+                      description: Percent is the addition, from "0" to "1000".
+                      maxLength: 37
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a percentage from 0 to 1000, such as "15"
+                        rule: self.matches('^0*([0-9]{1,3}([.][0-9]+)?|1000([.]0+)?)$')
+                      - message: must be a quoted plain decimal with at most 18 digits
+                          on each side of the point, such as "0.031"
+                        rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                    until:
+                      description: Until is the last month, inclusive.
+                      maxLength: 16
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a month such as 2027-01
+                        rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                  required:
+                  - id
+                  - percent
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'until must not precede from, as in from: 2027-01, until:
+                      2027-12'
+                    rule: '!has(self.from) || !has(self.until) || self.from <= self.until'
+                maxItems: 20
+                type: array
+                x-kubernetes-list-map-keys:
+                - id
+                x-kubernetes-list-type: map
             required:
             - namespaceSelector
             type: object

@@ -65,6 +65,175 @@ spec:
               Spec defines the collector and its schedule. If omitted, resource costs are
               collected daily.
             properties:
+              cloudCosts:
+                description: CloudCosts configures the type CloudCostCollection.
+                properties:
+                  completeAfter:
+                    default: 120h
+                    description: |-
+                      CompleteAfter is how long after its end the cloud has delivered all of a month. Until
+                      then, the month cannot be closed.
+                    maxLength: 32
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be a Go duration from 0s to 720h, such as 120h
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('720h')
+                  cost:
+                    default: Billed
+                    description: Cost is Billed or Effective.
+                    enum:
+                    - Billed
+                    - Effective
+                    type: string
+                  exchangeRates:
+                    description: ExchangeRates convert the bill into the PriceBook's
+                      currency.
+                    items:
+                      description: An ExchangeRate converts one currency into that
+                        of the PriceBook.
+                      properties:
+                        currency:
+                          description: Currency is that of the cloud's bill.
+                          maxLength: 16
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be an ISO 4217 code of three capital letters,
+                              such as EUR
+                            rule: self.matches('^[A-Z]{3}$') && self != 'XXX'
+                        from:
+                          description: From is the first month. The rate applies until
+                            a later one does.
+                          maxLength: 16
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be a month such as 2027-01
+                            rule: self.matches('^[2-9][0-9]{3}-(0[1-9]|1[0-2])$')
+                        rate:
+                          description: Rate is what one unit of it costs in the PriceBook's
+                            currency.
+                          maxLength: 37
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be above zero, such as "0.92"
+                            rule: self.matches('[1-9]')
+                          - message: must be a quoted plain decimal with at most 18
+                              digits on each side of the point, such as "0.031"
+                            rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      required:
+                      - currency
+                      - rate
+                      type: object
+                    maxItems: 240
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  exclude:
+                    description: |-
+                      Exclude selects the rows that are the cluster's own cost, such as its nodes and disks.
+                      They are not billed.
+                    items:
+                      description: A CloudCostExclusion selects rows by a column or
+                        by a tag.
+                      properties:
+                        column:
+                          description: Column is the name of a column, such as ServiceCategory.
+                          maxLength: 128
+                          minLength: 1
+                          type: string
+                        tag:
+                          description: Tag is the key of a tag.
+                          maxLength: 256
+                          minLength: 1
+                          type: string
+                        values:
+                          description: Values are those that match. If omitted, any
+                            value of the tag does.
+                          items:
+                            maxLength: 512
+                            type: string
+                          maxItems: 100
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      type: object
+                      x-kubernetes-validations:
+                      - message: 'set exactly one of column and tag, as in {column:
+                          ServiceCategory, values: [Compute]}'
+                        rule: has(self.column) != has(self.tag)
+                      - message: 'a column needs values, as in {column: ServiceCategory,
+                          values: [Compute]}'
+                        rule: '!has(self.column) || has(self.values)'
+                    maxItems: 50
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  namespaceTag:
+                    default: namespace
+                    description: NamespaceTag is the key of the tag whose value is
+                      the namespace.
+                    maxLength: 256
+                    minLength: 1
+                    type: string
+                  s3:
+                    description: S3 is the bucket of the export.
+                    properties:
+                      allowHTTP:
+                        description: AllowHTTP permits an endpoint without TLS.
+                        type: boolean
+                      bucket:
+                        description: Bucket is the name of an existing bucket.
+                        pattern: ^[a-z0-9][-a-z0-9._]{1,61}[a-z0-9]$
+                        type: string
+                      caSecret:
+                        description: CASecret has the key ca.crt, whose certificates
+                          replace the system's.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      credentialsSecret:
+                        description: |-
+                          CredentialsSecret has the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally,
+                          AWS_SESSION_TOKEN. Set either it or useDefaultCredentials.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      endpoint:
+                        description: Endpoint is the service's URL, such as https://s3.eu-central-1.amazonaws.com.
+                        maxLength: 300
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be a URL without credentials or a path, such
+                            as https://s3.example.com
+                          rule: self.matches('^https?://[^/@?#[:space:]]+/?$')
+                      prefix:
+                        description: Prefix is the folder of one export, such as focus/.
+                        maxLength: 200
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be folders of letters, digits and - _ = .
+                            that do not start with a dot, such as focus/
+                          rule: self.matches('^([-A-Za-z0-9_=][-A-Za-z0-9_=.]*/?)*$')
+                      region:
+                        description: Region of the bucket. If omitted, it is taken
+                          from the endpoint or asked of the service.
+                        maxLength: 63
+                        pattern: ^[-A-Za-z0-9_]+$
+                        type: string
+                      useDefaultCredentials:
+                        description: |-
+                          UseDefaultCredentials takes the credentials from AWS's default chain in the CostJob's pod,
+                          such as the role of its ServiceAccount.
+                        type: boolean
+                    required:
+                    - bucket
+                    - endpoint
+                    type: object
+                    x-kubernetes-validations:
+                    - message: endpoint must use https unless allowHTTP is true
+                      rule: self.endpoint.startsWith('https://') || has(self.allowHTTP)
+                        && self.allowHTTP
+                required:
+                - s3
+                type: object
               collectIdle:
                 description: |-
                   CollectIdle also records the cost of unallocated node capacity, with a second
@@ -619,21 +788,63 @@ spec:
                   Type selects the collector. ResourceCostCollection collects workload usage from
                   OpenCost, and CustomMeterCollection from Prometheus. SubscriptionChargeCollection
                   computes charges and releases deleted Subscriptions whose charges are final.
-                  MonthClose closes months and delivers their statements.
+                  MonthClose closes months and delivers their statements. CloudCostCollection imports
+                  a cloud's bill.
                 enum:
                 - ResourceCostCollection
                 - SubscriptionChargeCollection
                 - CustomMeterCollection
                 - MonthClose
+                - CloudCostCollection
                 type: string
             type: object
             x-kubernetes-validations:
             - message: monthClose is required for the type MonthClose, and not allowed
                 for others
               rule: has(self.monthClose) == (has(self.type) && self.type == 'MonthClose')
+            - message: cloudCosts is required for the type CloudCostCollection, and
+                not allowed for others
+              rule: has(self.cloudCosts) == (has(self.type) && self.type == 'CloudCostCollection')
           status:
             description: Status reports the conditions and recent runs.
             properties:
+              cloudCosts:
+                description: CloudCosts lists the newest months that the type CloudCostCollection
+                  has imported.
+                items:
+                  description: A CloudDelivery is the newest version of one month
+                    of a cloud's bill.
+                  properties:
+                    deliveredAt:
+                      description: DeliveredAt is when the cloud wrote it.
+                      format: date-time
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a time from 1970 to 9998
+                        rule: self >= timestamp('1970-01-01T00:00:00Z') && self <
+                          timestamp('9999-01-01T00:00:00Z')
+                    period:
+                      description: Period is the month, such as 2027-01.
+                      type: string
+                    rows:
+                      description: Rows is the number of rows.
+                      format: int64
+                      type: integer
+                    total:
+                      additionalProperties:
+                        type: string
+                      description: Total maps each currency code to the decimal sum
+                        of all rows.
+                      type: object
+                      x-kubernetes-map-type: atomic
+                  required:
+                  - deliveredAt
+                  - period
+                  - rows
+                  type: object
+                maxItems: 3
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: |-
                   Conditions report whether the CronJob and its Secret match the spec (Ready) and

@@ -110,6 +110,19 @@ spec:
                   Pricing defines the charges for a Subscription. If it is empty, the Offering is
                   free.
                 properties:
+                  cloudCosts:
+                    description: |-
+                      CloudCosts bills the imported cloud costs of the namespaces that a Subscription
+                      meters whole.
+                    properties:
+                      factorMilli:
+                        description: 'FactorMilli multiplies the costs, in thousandths:
+                          1100 adds 10%. If omitted, it is 1000.'
+                        format: int64
+                        maximum: 1000000
+                        minimum: 1
+                        type: integer
+                    type: object
                   customMeters:
                     description: CustomMeters lists the CustomMeters that are charged,
                       at the PriceBook's customRates.
@@ -155,6 +168,14 @@ spec:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            per:
+                              description: |-
+                                Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
+                                that they follow the length of the month. It applies to meters that count hours.
+                              enum:
+                              - Hour
+                              - Month
+                              type: string
                             roundUpTo:
                               description: RoundUpTo rounds the quantity up to a multiple
                                 of this value.
@@ -296,6 +317,14 @@ spec:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            per:
+                              description: |-
+                                Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
+                                that they follow the length of the month. It applies to meters that count hours.
+                              enum:
+                              - Hour
+                              - Month
+                              type: string
                             roundUpTo:
                               description: RoundUpTo rounds the quantity up to a multiple
                                 of this value.

@@ -11,7 +11,7 @@ const BillingAccountFinalizer = "billingaccounts.finops.stakater.com/finalizer"
 // It confirms that this one is a new account, whose credits start unused.
 const AnnotationNotRestoredFrom = "finops.stakater.com/not-restored-from"
 
-// AnnotationAppliesFrom on a BillingAccount is a month, such as 2027-01. The edit that sets or changes
+// AnnotationAppliesFrom on a BillingAccount or SharedCost is a month, such as 2027-01. The edit that sets or changes
 // it applies from that month on, even to months that have ended but are not closed. Without another
 // change in that edit, the whole spec does. A suffix, as in 2027-01/2, changes it without changing the month.
 const AnnotationAppliesFrom = "finops.stakater.com/applies-from"
@@ -54,15 +54,21 @@ type Currency string
 // +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{1,12}([.][0-9]{1,18})?$')",message=`must be a quoted plain decimal below a trillion, such as "800.00"`
 type Amount string
 
-// A TermID names a discount or a credit on statements.
+// A TermID names a discount, a surcharge or a credit on statements.
 // +kubebuilder:validation:MaxLength=63
 // +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9][-a-z0-9.]*$')",message="must be lowercase letters, digits, dots and hyphens, such as contract-2027"
 type TermID string
 
-// An AnyMeterName is subscription for the fee, a built-in meter or a CustomMeter.
-// +kubebuilder:validation:MaxLength=63
-// +kubebuilder:validation:XValidation:rule="self in ['cpuHour', 'gpuHour', 'ramGbHour', 'pvGbHour', 'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="must be subscription, a built-in meter such as cpuHour, or the name of a CustomMeter"
+// An AnyMeterName is subscription for the fee, a built-in meter or a CustomMeter. That of a
+// CustomMeter can have a class, as in storage/ssd.
+// +kubebuilder:validation:MaxLength=192
+// +kubebuilder:validation:XValidation:rule="self in ['cpuHour', 'gpuHour', 'ramGbHour', 'pvGbHour', 'networkGb'] || self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(/.+)?$')",message="must be subscription, a built-in meter such as cpuHour, or the name of a CustomMeter"
 type AnyMeterName string
+
+// An OfferingName is the namespace and name of an Offering, such as catalogue/business.
+// +kubebuilder:validation:MaxLength=317
+// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?/[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+type OfferingName string
 
 // BillingAccountSpec defines a customer and its contract.
 type BillingAccountSpec struct {
@@ -82,6 +88,13 @@ type BillingAccountSpec struct {
 	// +listMapKey=id
 	// +kubebuilder:validation:MaxItems=100
 	Discounts []Discount `json:"discounts,omitempty"`
+
+	// Surcharges add a percentage of the charges after discounts. Each is a line of its own.
+	// +optional
+	// +listType=map
+	// +listMapKey=id
+	// +kubebuilder:validation:MaxItems=20
+	Surcharges []Surcharge `json:"surcharges,omitempty"`
 
 	// Minimum is the least that a month costs after discounts.
 	// +optional
@@ -167,6 +180,54 @@ type Discount struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=106
 	Meters []AnyMeterName `json:"meters,omitempty"`
+
+	// Offerings limits the discount to the Subscriptions to these Offerings. If omitted, it
+	// applies to all.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	Offerings []OfferingName `json:"offerings,omitempty"`
+}
+
+// A Surcharge adds a percentage of the charges after discounts, such as for a support plan.
+type Surcharge struct {
+	Months `json:",inline"`
+
+	// ID identifies the surcharge.
+	ID TermID `json:"id"`
+
+	// DisplayName names the surcharge on statements. If omitted, the id does.
+	// +optional
+	DisplayName TextLine `json:"displayName,omitempty"`
+
+	// Percent is the addition, from "0" to "1000".
+	// +kubebuilder:validation:XValidation:rule="self.matches('^0*([0-9]{1,3}([.][0-9]+)?|1000([.]0+)?)$')",message=`must be a percentage from 0 to 1000, such as "15"`
+	Percent Decimal `json:"percent"`
+
+	// Meters limits the charges that count to these meters; subscription names the fee. If
+	// omitted, all count.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=106
+	Meters []AnyMeterName `json:"meters,omitempty"`
+
+	// Offerings limits the surcharge to the Subscriptions to these Offerings. If omitted, it
+	// applies to all.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	Offerings []OfferingName `json:"offerings,omitempty"`
+
+	// Minimum is the least that the surcharge adds to a month.
+	// +optional
+	Minimum Amount `json:"minimum,omitempty"`
+
+	// Currency of the minimum. If omitted, it is that of the account's charges.
+	// +optional
+	Currency Currency `json:"currency,omitempty"`
 }
 
 // A Minimum is the least that a month costs. A shortfall is billed as a line of its own.
@@ -200,6 +261,18 @@ type Credit struct {
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=106
 	Meters []AnyMeterName `json:"meters,omitempty"`
+
+	// Offerings limits the credit to the Subscriptions to these Offerings. If omitted, it
+	// applies to all.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	Offerings []OfferingName `json:"offerings,omitempty"`
+
+	// Recurring grants the amount anew in each month. What a month leaves does not carry over.
+	// +optional
+	Recurring bool `json:"recurring,omitempty"`
 }
 
 // An AccountBudget is the amount planned for each UTC month.

@@ -34,7 +34,7 @@ const (
 const MaxExecutionHistory = 10
 
 // A CostJobType selects the collector that a CostJob runs.
-// +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection;CustomMeterCollection;MonthClose
+// +kubebuilder:validation:Enum=ResourceCostCollection;SubscriptionChargeCollection;CustomMeterCollection;MonthClose;CloudCostCollection
 type CostJobType string
 
 const (
@@ -50,15 +50,20 @@ const (
 
 	// CostJobTypeMonthClose closes months and delivers their statements.
 	CostJobTypeMonthClose CostJobType = "MonthClose"
+
+	// CostJobTypeCloudCostCollection imports a cloud's bill from a bucket.
+	CostJobTypeCloudCostCollection CostJobType = "CloudCostCollection"
 )
 
 // CostJobSpec defines a collector and its schedule.
 // +kubebuilder:validation:XValidation:rule="has(self.monthClose) == (has(self.type) && self.type == 'MonthClose')",message="monthClose is required for the type MonthClose, and not allowed for others"
+// +kubebuilder:validation:XValidation:rule="has(self.cloudCosts) == (has(self.type) && self.type == 'CloudCostCollection')",message="cloudCosts is required for the type CloudCostCollection, and not allowed for others"
 type CostJobSpec struct {
 	// Type selects the collector. ResourceCostCollection collects workload usage from
 	// OpenCost, and CustomMeterCollection from Prometheus. SubscriptionChargeCollection
 	// computes charges and releases deleted Subscriptions whose charges are final.
-	// MonthClose closes months and delivers their statements.
+	// MonthClose closes months and delivers their statements. CloudCostCollection imports
+	// a cloud's bill.
 	// +optional
 	// +kubebuilder:default=ResourceCostCollection
 	Type CostJobType `json:"type,omitempty"`
@@ -153,6 +158,10 @@ type CostJobSpec struct {
 	// MonthClose configures the type MonthClose.
 	// +optional
 	MonthClose *MonthClose `json:"monthClose,omitempty"`
+
+	// CloudCosts configures the type CloudCostCollection.
+	// +optional
+	CloudCosts *CloudCosts `json:"cloudCosts,omitempty"`
 }
 
 // CostJobSharding configures how an hourly query is split.
@@ -210,6 +219,12 @@ type CostJobStatus struct {
 	// MonthClose is the progress of the type MonthClose.
 	// +optional
 	MonthClose *MonthCloseStatus `json:"monthClose,omitempty"`
+
+	// CloudCosts lists the newest months that the type CloudCostCollection has imported.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=3
+	CloudCosts []CloudDelivery `json:"cloudCosts,omitempty"`
 
 	// Conditions report whether the CronJob and its Secret match the spec (Ready) and
 	// whether the last reconcile succeeded (Synced). For the outcome of a run, see

@@ -17,6 +17,7 @@ var (
 	_ resource.ModernManaged = &CustomMeter{}
 	_ resource.ModernManaged = &BillingAccount{}
 	_ resource.ModernManaged = &SubscriptionSet{}
+	_ resource.ModernManaged = &SharedCost{}
 
 	_ resource.ManagedList = &FinOpsProviderList{}
 	_ resource.ManagedList = &PriceBookList{}
@@ -26,6 +27,7 @@ var (
 	_ resource.ManagedList = &CustomMeterList{}
 	_ resource.ManagedList = &BillingAccountList{}
 	_ resource.ManagedList = &SubscriptionSetList{}
+	_ resource.ManagedList = &SharedCostList{}
 )
 
 // GetCondition returns the condition of type t, with status Unknown if absent.
@@ -334,6 +336,47 @@ func (s *SubscriptionSet) SetWriteConnectionSecretToReference(*xpv2.LocalSecretR
 
 // GetItems returns the items as managed resources.
 func (l *SubscriptionSetList) GetItems() []resource.Managed {
+	items := make([]resource.Managed, len(l.Items))
+	for i := range l.Items {
+		items[i] = &l.Items[i]
+	}
+
+	return items
+}
+
+// GetCondition returns the condition of type t, with status Unknown if absent.
+func (s *SharedCost) GetCondition(t xpv2.ConditionType) xpv2.Condition {
+	return runtimeCondition(s.Status.Conditions, t)
+}
+
+// SetConditions sets crossplane-runtime conditions, except its generic Ready
+// conditions. Controllers use Report instead.
+func (s *SharedCost) SetConditions(c ...xpv2.Condition) {
+	s.Report(fromRuntime(c)...)
+}
+
+// GetManagementPolicies returns nil: management policies are not supported.
+func (s *SharedCost) GetManagementPolicies() xpv2.ManagementPolicies { return nil }
+
+// SetManagementPolicies does nothing.
+func (s *SharedCost) SetManagementPolicies(xpv2.ManagementPolicies) {}
+
+// GetProviderConfigReference returns nil: the provider has no ProviderConfig.
+func (s *SharedCost) GetProviderConfigReference() *xpv2.ProviderConfigReference { return nil }
+
+// SetProviderConfigReference does nothing.
+func (s *SharedCost) SetProviderConfigReference(*xpv2.ProviderConfigReference) {}
+
+// GetWriteConnectionSecretToReference returns nil: there are no connection details.
+func (s *SharedCost) GetWriteConnectionSecretToReference() *xpv2.LocalSecretReference {
+	return nil
+}
+
+// SetWriteConnectionSecretToReference does nothing.
+func (s *SharedCost) SetWriteConnectionSecretToReference(*xpv2.LocalSecretReference) {}
+
+// GetItems returns the items as managed resources.
+func (l *SharedCostList) GetItems() []resource.Managed {
 	items := make([]resource.Managed, len(l.Items))
 	for i := range l.Items {
 		items[i] = &l.Items[i]

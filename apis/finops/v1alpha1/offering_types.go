@@ -58,6 +58,20 @@ type Pricing struct {
 	// CostJob with collectIdle.
 	// +optional
 	ShareIdle *bool `json:"shareIdle,omitempty"`
+
+	// CloudCosts bills the imported cloud costs of the namespaces that a Subscription
+	// meters whole.
+	// +optional
+	CloudCosts *CloudCostPricing `json:"cloudCosts,omitempty"`
+}
+
+// CloudCostPricing passes cloud costs on to a Subscription.
+type CloudCostPricing struct {
+	// FactorMilli multiplies the costs, in thousandths: 1100 adds 10%. If omitted, it is 1000.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000000
+	FactorMilli *int64 `json:"factorMilli,omitempty"`
 }
 
 // A TickAlignment determines where billing periods start and end.
@@ -197,12 +211,29 @@ const (
 	TermsScopeAccount TermsScope = "Account"
 )
 
+// A TermsPeriod is the time unit of the quantities in monthly terms.
+// +kubebuilder:validation:Enum=Hour;Month
+type TermsPeriod string
+
+const (
+	// TermsPerHour counts unit-hours.
+	TermsPerHour TermsPeriod = "Hour"
+
+	// TermsPerMonth counts unit-months.
+	TermsPerMonth TermsPeriod = "Month"
+)
+
 // MonthlyTerms apply to a calendar month's quantity of each class. They are not prorated.
 type MonthlyTerms struct {
 	// Scope is Subscription, the default, or Account to add up the Subscriptions to this
 	// Offering of a BillingAccount, or of a namespace that has none.
 	// +optional
 	Scope TermsScope `json:"scope,omitempty"`
+
+	// Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
+	// that they follow the length of the month. It applies to meters that count hours.
+	// +optional
+	Per TermsPeriod `json:"per,omitempty"`
 
 	// RoundUpTo rounds the quantity up to a multiple of this value.
 	// +optional

@@ -36,6 +36,7 @@ var (
 	BillingAccountGroupVersionKind = GroupVersion.WithKind("BillingAccount")
 
 	SubscriptionSetGroupVersionKind = GroupVersion.WithKind("SubscriptionSet")
+	SharedCostGroupVersionKind      = GroupVersion.WithKind("SharedCost")
 )
 
 func addKnownTypes(s *runtime.Scheme) error {
@@ -48,6 +49,7 @@ func addKnownTypes(s *runtime.Scheme) error {
 		&CustomMeter{}, &CustomMeterList{},
 		&BillingAccount{}, &BillingAccountList{},
 		&SubscriptionSet{}, &SubscriptionSetList{},
+		&SharedCost{}, &SharedCostList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
 

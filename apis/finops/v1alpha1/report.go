@@ -56,6 +56,11 @@ func (s *SubscriptionSet) Report(c ...metav1.Condition) {
 	report(&s.Status.Conditions, s.Generation, c)
 }
 
+// Report sets conditions for the current generation.
+func (s *SharedCost) Report(c ...metav1.Condition) {
+	report(&s.Status.Conditions, s.Generation, c)
+}
+
 // report sets conditions with the given observedGeneration. It is idempotent:
 // lastTransitionTime changes only when a condition's status does.
 func report(into *[]metav1.Condition, generation int64, conditions []metav1.Condition) {
