@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -125,10 +126,14 @@ func (l *Loader) Conflicts() map[string][]string {
 }
 
 // readParties returns the Subscriptions in scope.
-func (l *Loader) readParties(ctx context.Context) (*contract.Parties, error) {
-	if l.parties != nil {
-		return l.parties, nil
+func (l *Loader) readParties(ctx context.Context) (_ *contract.Parties, err error) {
+	if l.parties == nil {
+		l.parties, err = l.queryParties(ctx, l.snapshot)
 	}
+	return l.parties, err
+}
+
+func (l *Loader) queryParties(ctx context.Context, s *store.Snapshot) (*contract.Parties, error) {
 	type row struct {
 		contract.PartyVersion
 
@@ -136,8 +141,8 @@ func (l *Loader) readParties(ctx context.Context) (*contract.Parties, error) {
 	}
 	parties := &contract.Parties{}
 	parsed := map[string]map[string]string{} // Most versions repeat the labels of another.
-	q := l.snapshot.Query("the Subscriptions", sqlFile("contract_subscriptions"), pgx.NamedArgs{"with_labels": len(l.histories) > 0})
-	err := postgres.Each(ctx, l.snapshot.Tx, q, func(r *row) error {
+	q := s.Query("the Subscriptions", sqlFile("contract_subscriptions"), pgx.NamedArgs{"with_labels": len(l.histories)+len(l.sharedCosts) > 0})
+	err := postgres.Each(ctx, s.Tx, q, func(r *row) error {
 		labels, known := parsed[r.LabelsJSON]
 		if !known {
 			if err := json.Unmarshal([]byte(r.LabelsJSON), &labels); err != nil {
@@ -152,7 +157,6 @@ func (l *Loader) readParties(ctx context.Context) (*contract.Parties, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.parties = parties
 	return parties, nil
 }
 

@@ -14,21 +14,21 @@ func (e *Estimate) ContractChange(month bill.Month, fees []settlement.Line) ([]s
 	if !e.hasContracts() || len(fees) == 0 {
 		return nil, nil
 	}
-	before, err := e.settleContracts(month, nil)
+	before, err := e.settleContracts(e.months, month, nil)
 	if err != nil {
 		return nil, err
 	}
-	after, err := e.settleContracts(month, fees)
+	after, err := e.settleContracts(e.months, month, fees)
 	if err != nil {
 		return nil, err
 	}
 	return settlement.Difference(after, before)
 }
 
-// settleContracts returns the lines that contracts add if a month has more amounts.
-func (e *Estimate) settleContracts(month bill.Month, more []settlement.Line) ([]settlement.Line, error) {
-	months := make([]settlement.Month, len(e.months))
-	for i, m := range e.months {
+// settleContracts returns the lines that contracts add to the loaded months if one has more amounts.
+func (e *Estimate) settleContracts(loaded []settlement.Month, month bill.Month, more []settlement.Line) ([]settlement.Line, error) {
+	months := make([]settlement.Month, len(loaded))
+	for i, m := range loaded {
 		// The shares are passed as lines, because dividing the idle cost again would read all charges.
 		lines := slices.DeleteFunc(slices.Clone(e.shares), func(l settlement.Line) bool { return l.Period != m.Month })
 		if m.Month == month {

@@ -14,8 +14,9 @@ import (
 )
 
 // openMonths returns the months from the open month first to before end that have charges or
-// adjustments, and those before minimumsEnd in which an account owes its minimum. The value is
-// false for a month that has nothing but zero fees without a currency.
+// adjustments, and those before minimumsEnd in which an account owes its minimum or that have cloud
+// or shared costs. The value is false for a month that has nothing but those costs, and zero fees
+// without a currency.
 func (l *Loader) openMonths(ctx context.Context, first, end, minimumsEnd bill.Month) (map[bill.Month]bool, error) {
 	type row struct {
 		Month      bill.Month
@@ -37,7 +38,38 @@ func (l *Loader) openMonths(ctx context.Context, first, end, minimumsEnd bill.Mo
 	for _, month := range contract.MinimumMonths(l.histories, first, minimumsEnd) {
 		hasAmounts[month] = true
 	}
+	months, err := l.platformMonths(ctx, first, minimumsEnd)
+	if err != nil {
+		return nil, err
+	}
+	for _, month := range months {
+		if _, listed := hasAmounts[month]; !listed {
+			hasAmounts[month] = false
+		}
+	}
 	return hasAmounts, nil
+}
+
+// platformMonths returns the months from first to before end in which a Subscription can pay
+// cloud or shared costs.
+func (l *Loader) platformMonths(ctx context.Context, first, end bill.Month) (months []bill.Month, _ error) {
+	if len(l.sharedCosts)+len(l.cloudPayers) == 0 {
+		return nil, nil
+	}
+	parties, err := l.clusterParties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	activated := parties.FirstMonth()
+	if activated.IsZero() {
+		return nil, nil
+	}
+	for month := max(first, activated); month < end; month = month.Next() {
+		if len(l.cloudPayers) > 0 || len(l.sharedCosts.In(month)) > 0 {
+			months = append(months, month)
+		}
+	}
+	return months, nil
 }
 
 // DueBefore returns the open months before a month that have something to bill, oldest first.
@@ -50,7 +82,7 @@ func (l *Loader) DueBefore(ctx context.Context, end bill.Month) (due []bill.Mont
 	for _, month := range slices.Sorted(maps.Keys(hasAmounts)) {
 		isDue := hasAmounts[month]
 		if !isDue {
-			if isDue, err = l.hasShortfall(ctx, month); err != nil {
+			if isDue, err = l.billsWithoutCharges(ctx, month); err != nil {
 				return nil, err
 			}
 		}
@@ -61,14 +93,15 @@ func (l *Loader) DueBefore(ctx context.Context, end bill.Month) (due []bill.Mont
 	return due, nil
 }
 
-// hasShortfall reports whether closing a month would bill a shortfall. Even a zero fee makes a
-// minimum due that an account has for the month although it did not exist at its end.
-func (l *Loader) hasShortfall(ctx context.Context, month bill.Month) (bool, error) {
+// billsWithoutCharges reports whether closing a month that has no amounts would bill a shortfall,
+// or cloud or shared costs. Even a zero fee makes a minimum due that an account has for the month
+// although it did not exist at its end.
+func (l *Loader) billsWithoutCharges(ctx context.Context, month bill.Month) (bool, error) {
 	hasMinimum := func(h contract.History) bool {
 		minimum := h.In(month).Minimum
 		return minimum != nil && minimum.Contains(month)
 	}
-	if !slices.ContainsFunc(l.histories, hasMinimum) {
+	if !slices.ContainsFunc(l.histories, hasMinimum) && len(l.sharedCosts)+len(l.cloudPayers) == 0 {
 		return false, nil
 	}
 	// With l, the month's conflicts would block the close of a later one.
@@ -84,5 +117,5 @@ func (l *Loader) hasShortfall(ctx context.Context, month bill.Month) (bool, erro
 	if err != nil {
 		return false, err
 	}
-	return len(ofKind(result.Lines, bill.KindShortfall)) > 0, nil
+	return len(result.Lines) > 0, nil
 }

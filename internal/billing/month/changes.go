@@ -15,8 +15,8 @@ import (
 )
 
 // A changedMonth is a closed month that the next close settles again. Since the last close it has
-// got late charges, late idle cost, a correction, a re-rating or a reversal, or it shares a credit
-// with an earlier month that has.
+// got late charges, late idle cost, a cloud's delivery, a correction, a re-rating or a reversal, or
+// it shares a credit with an earlier month that has.
 type changedMonth struct {
 	month bill.Month
 	idle  bool // The change can affect its idle shares.
@@ -96,7 +96,7 @@ func (l *Loader) readChanges(ctx context.Context) ([]changedMonth, error) {
 	}
 	byMonth := map[bill.Month]changedMonth{}
 	cluster := l.snapshot.Cluster()
-	q := cluster.Query("the changed months", sqlFile("changed_months"), pgx.NamedArgs{"last": last.Start()})
+	q := cluster.Query("the changed months", sqlFile("changed_months"), pgx.NamedArgs{"last": last.Start(), "cloud": len(l.cloudPayers)+len(l.sharedCosts) > 0})
 	err := postgres.Each(ctx, cluster.Tx, q, func(r *row) error {
 		byMonth[r.Month] = changedMonth{month: r.Month, idle: r.Idle || byMonth[r.Month].idle, adjusted: true}
 		return nil

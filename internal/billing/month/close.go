@@ -91,7 +91,7 @@ func (l *Loader) loadClosing(ctx context.Context, c Closing, v view) (months []s
 			own = append(own, c.Charges[i])
 		}
 	}
-	if months, err = l.loadWithChanged(ctx, request{month: c.Month, idle: true, contract: true, charges: own}, v); err != nil {
+	if months, err = l.loadWithChanged(ctx, request{month: c.Month, idle: true, contract: true, charges: own, closing: true}, v); err != nil {
 		return nil, closed, err
 	}
 	for _, dropped := range l.changed.dropped {

@@ -216,6 +216,15 @@ func (e *Estimate) Accrue(view accrual.View, month bill.Month, fees []settlement
 	return nil
 }
 
+// AccruePools makes the fixed pools of the open months count only for the hours that have begun.
+func (e *Estimate) AccruePools(view accrual.View) {
+	for _, m := range e.months {
+		if m.Contract != nil && slices.Contains(e.Open, m.Month) {
+			m.Contract.Platform = m.Contract.Prorated(func(whole bill.Micros) bill.Micros { return view.Begun(whole, m.Month) })
+		}
+	}
+}
+
 // Settle returns the lines that closing the months would book, with their Late parts.
 func (e *Estimate) Settle(ctx context.Context) ([]settlement.Line, error) {
 	if len(e.months) == 0 {
@@ -268,7 +277,14 @@ func (e *Estimate) Forecast() ([]settlement.Line, error) {
 	projection := e.projection()
 	e.charges = nil
 	e.projected = nil
-	lines, err := e.settleContracts(e.months[len(e.months)-1].Month, projection)
+	months := slices.Clone(e.months)
+	last := &months[len(months)-1]
+	if slices.Contains(e.Open, last.Month) {
+		expected := *last.Contract
+		expected.Platform = expected.Forecast()
+		last.Contract = &expected
+	}
+	lines, err := e.settleContracts(months, last.Month, projection)
 	if err != nil {
 		return nil, err
 	}

@@ -49,6 +49,9 @@ type request struct {
 	// charges are those of the contract. If nil, they are read.
 	charges []store.ChargeSum
 
+	// closing means that the charges are all that a close bills for the month.
+	closing bool
+
 	// idleRecord is what the close stored. Only the history asClosed has it.
 	idleRecord settlement.Record
 }

@@ -1,7 +1,6 @@
 package month
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -22,6 +21,7 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 	}
 	c := &settlement.Contract{Record: membership.Record()}
 	uids := l.parties.Neighbors(v.UIDs)
+	c.Selected = bill.Select(uids)
 
 	charges := r.charges
 	if charges == nil {
@@ -29,7 +29,7 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 			return nil, err
 		}
 	}
-	assumed := cmp.Or(l.closes.Covering(r.month).AssumedCurrency, v.assumedCurrency)
+	assumed := l.assumedCurrency(r.month, v)
 	c.Base = make([]settlement.Line, 0, len(charges))
 	for i := range charges {
 		if charges[i].Final || v.history != asCharged {
@@ -52,6 +52,13 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 
 	layers, ids := reratings.inEffect(c.Reratings)
 	c.Reratings = ids
+	platform := platformRequest{month: r.month, recorded: c.Platform, layers: layers}
+	if r.closing {
+		platform.charges = charges
+	}
+	if err := l.setPlatform(ctx, c, platform, v); err != nil {
+		return nil, err
+	}
 	c.Terms = l.catalog.Terms(membership, layers)
 	if v.history == asClosed {
 		return c, nil
@@ -60,6 +67,19 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 		return nil, err
 	}
 	return c, nil
+}
+
+// setPlatform loads the cloud costs and pools of a contract, and decides the accounts of their payers.
+func (l *Loader) setPlatform(ctx context.Context, c *settlement.Contract, r platformRequest, v view) (err error) {
+	if c.Platform, err = l.loadPlatform(ctx, r, v); err != nil {
+		return err
+	}
+	for _, uid := range c.Payers() {
+		if c.Selected.Has(uid) {
+			l.memberships[r.month].AccountOf(uid)
+		}
+	}
+	return nil
 }
 
 // decideAccounts adds the Subscriptions of the lines to the members of the month's record.

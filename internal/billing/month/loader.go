@@ -9,6 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 )
 
@@ -38,8 +39,12 @@ type Loader struct {
 	histories    []contract.History
 	byUID        map[string]contract.History
 	catalog      *contract.Catalog
+	sharedCosts  contract.SharedCosts
+	cloudPayers  []cloudbill.Version
 
 	parties     *contract.Parties
+	allParties  *contract.Parties // Without the scope.
+	deliveries  map[bill.Month][]cloudbill.Delivery
 	memberships map[bill.Month]*contract.Membership
 	records     recordIndex
 	draws       map[bill.Month]contract.Balances
@@ -59,22 +64,31 @@ func NewLoader(ctx context.Context, s *store.Snapshot, o Options) (*Loader, erro
 	}
 	l := &Loader{
 		snapshot: s, options: o, closes: closes, byUID: map[string]contract.History{}, catalog: contract.NewCatalog(),
-		memberships: map[bill.Month]*contract.Membership{}, dropped: map[bill.Month]bool{},
+		memberships: map[bill.Month]*contract.Membership{}, dropped: map[bill.Month]bool{}, deliveries: map[bill.Month][]cloudbill.Delivery{},
 	}
 	for offering, pricing := range o.ProposedTerms {
 		if err := l.catalog.AddProposal(offering, pricing); err != nil {
 			return nil, err
 		}
 	}
-	stored, err := postgres.One[bool](ctx, s.Tx, s.Query("the contracts", sqlFile("has_contracts"), pgx.NamedArgs{"any_account": !o.TermsOnly}))
+	stored, err := postgres.One[struct{ Terms, Platform bool }](ctx, s.Tx, s.Query("the contracts", sqlFile("has_contracts"), pgx.NamedArgs{"any_account": !o.TermsOnly}))
 	if err != nil {
 		return nil, err
 	}
-	l.hasContracts = stored || !l.catalog.Empty()
+	l.hasContracts = stored.Terms || stored.Platform || !l.catalog.Empty()
 	if !l.hasContracts {
 		return l, nil
 	}
 	if err := l.readContracts(ctx); err != nil {
+		return nil, err
+	}
+	if !stored.Platform {
+		return l, nil
+	}
+	if l.sharedCosts, err = s.SharedCosts(ctx); err != nil {
+		return nil, err
+	}
+	if l.cloudPayers, err = s.CloudSubscriptions(ctx); err != nil {
 		return nil, err
 	}
 	return l, nil
@@ -104,8 +118,8 @@ func (l *Loader) readContracts(ctx context.Context) (err error) {
 // Closes returns the cluster's closes, through [Options.AsOf].
 func (l *Loader) Closes() store.Closes { return l.closes }
 
-// HasContracts reports whether the cluster has ever had an account or monthly terms, or the
-// proposal has such terms. See also [Options.TermsOnly].
+// HasContracts reports whether the cluster has ever had an account, monthly terms, a SharedCost or an
+// Offering with cloud costs, or the proposal has monthly terms. See also [Options.TermsOnly].
 func (l *Loader) HasContracts() bool { return l.hasContracts }
 
 // Subscriptions select what a month is loaded for.

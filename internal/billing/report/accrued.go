@@ -60,14 +60,18 @@ func cannotAccrue(fee *accrual.Fee, err error) error {
 // accrueContracts makes the estimate of an accrued view settle the fees as far as they have
 // accrued. Otherwise a shortfall would cover them a second time, and no discount or credit would.
 func (r *entryReader) accrueContracts(ctx context.Context) error {
-	if !r.query.Accrued || !r.loader.HasContracts() || !r.withAccounts || len(r.estimate.Open) == 0 {
+	if !r.query.Accrued || !r.loader.HasContracts() || len(r.estimate.Open) == 0 {
+		return nil
+	}
+	view := r.accruedView()
+	r.estimate.AccruePools(view)
+	if !r.withAccounts {
 		return nil
 	}
 	fees, err := r.readFees(ctx)
 	if err != nil {
 		return err
 	}
-	view := r.accruedView()
 	for _, open := range r.estimate.Open {
 		lines, err := unsettledFees(view, fees, open)
 		if err != nil {

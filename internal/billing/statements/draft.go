@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -153,6 +155,11 @@ func (d *draft) issue(ctx context.Context, snap *store.Snapshot, lastSerial int6
 	}
 	if r := d.idle.report(); r != nil {
 		c.IdleHoursMissing = &r.MissingHours
+	}
+	var err error
+	const sql = "SELECT id FROM cloud_deliveries WHERE cluster_id = @cluster_id AND period <= @period ORDER BY id"
+	if c.CloudDeliveries, err = query[int64](ctx, snap, "the cloud's deliveries", sql, pgx.NamedArgs{"period": d.Month.Start()}); err != nil {
+		return err
 	}
 	if err := postgres.AddClosing(ctx, snap.Tx, snap.ClusterID, c); err != nil {
 		return err

@@ -18,6 +18,7 @@ const (
 	CustomMeters     VersionTable = "custom_meters"
 	BillingAccounts  VersionTable = "billing_accounts"
 	SubscriptionSets VersionTable = "subscription_sets"
+	SharedCosts      VersionTable = "shared_costs"
 )
 
 func (t VersionTable) query(verb, sql string, args pgx.StrictNamedArgs) Query {

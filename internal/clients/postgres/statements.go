@@ -60,6 +60,8 @@ type Closing struct {
 	Settlements      []settlement.Record // One for each month whose idle cost the close divided.
 	Contracts        []contract.Record   // One for each month whose contracts the close applied.
 
+	CloudDeliveries []int64 // The ids of the current deliveries, of Month and all earlier months.
+
 	Cutoffs    []Cutoff
 	Statements []statement.Statement
 }
@@ -91,7 +93,7 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 	period := []any{
 		clusterID, c.Month.Start(), c.ClosedAt, c.Issuer, c.Grace, nullable(c.AssumedCurrency), append([]string{}, c.Allowed...), c.Waived,
 		len(c.Statements), statement.FormatVersion, c.IdleHoursMissing, c.IdleAwaited, c.Settlements, c.Contracts,
-		unlessZero(c.IssuerDetails), nullable(c.NumberPrefix),
+		unlessZero(c.IssuerDetails), nullable(c.NumberPrefix), c.CloudDeliveries,
 	}
 
 	for _, t := range []struct {
@@ -99,7 +101,7 @@ func AddClosing(ctx context.Context, tx pgx.Tx, clusterID string, c Closing) err
 		rows           [][]any
 	}{
 		{"billing_periods", "cluster_id period closed_at issuer grace assumed_currency allowed waived statement_count format_version " +
-			"idle_hours_missing idle_awaited settlements contracts issuer_details number_prefix", [][]any{period}},
+			"idle_hours_missing idle_awaited settlements contracts issuer_details number_prefix cloud_deliveries", [][]any{period}},
 		{"billing_cutoffs", "cluster_id period subscription_uid namespace_uid first_hour last_hour", cutoffs},
 		{"statements", "cluster_id serial number period namespace namespace_uid currency exact_micros total_micros minor_digits account account_uid bill_to details", headers},
 		{"statement_lines", "cluster_id serial line period subscription_uid subscription_version_id name offering " +

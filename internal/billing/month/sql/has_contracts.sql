@@ -1,5 +1,8 @@
 -- Whether an Offering or an account has ever had terms. With @any_account, an account without terms counts too.
+-- platform says the same of shared costs and cloud costs.
 SELECT EXISTS (SELECT FROM billing_accounts
-                WHERE cluster_id = @cluster_id AND (@any_account::boolean OR spec ?| ARRAY['discounts', 'minimum', 'credits']))
+                WHERE cluster_id = @cluster_id AND (@any_account::boolean OR spec ?| ARRAY['discounts', 'surcharges', 'minimum', 'credits']))
     OR EXISTS (SELECT FROM offerings WHERE cluster_id = @cluster_id AND spec @? '$.pricing.*[*].monthly')
-    OR EXISTS (SELECT FROM reratings WHERE cluster_id = @cluster_id AND prices @? '$.offerings.*.*[*].monthly')
+    OR EXISTS (SELECT FROM reratings WHERE cluster_id = @cluster_id AND prices @? '$.offerings.*.*[*].monthly') AS terms,
+       EXISTS (SELECT FROM shared_costs WHERE cluster_id = @cluster_id)
+    OR EXISTS (SELECT FROM offerings WHERE cluster_id = @cluster_id AND spec @? '$.pricing.cloudCosts') AS platform

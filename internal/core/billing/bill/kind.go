@@ -16,6 +16,9 @@ const (
 	KindTerms      Kind = "terms"      // What an Offering's monthly terms add.
 	KindIdle       Kind = "idle"       // A share of the cluster's idle cost.
 	KindDiscount   Kind = "discount"
+	KindSurcharge  Kind = "surcharge"
+	KindCloud      Kind = "cloud"     // A cost from a cloud's bill.
+	KindShared     Kind = "shared"    // A share of a SharedCost.
 	KindShortfall  Kind = "shortfall" // The rest of an account's minimum.
 	KindPrepaid    Kind = "prepaid"   // What a prepaid credit pays.
 	KindCredit     Kind = "credit"    // A manual amount to which no contract applies.
@@ -67,6 +70,18 @@ var kinds = []KindDefinition{
 		Reason: "Discount %s", Origin: otherOrigin("discounts"), Category: AlwaysCredit, Income: Revenue,
 	},
 	{
+		Kind: KindSurcharge, Cause: AccountTerms, Title: "Surcharges", Name: "Surcharge", Subject: OfTerm,
+		Reason: "Surcharge %s", Origin: otherOrigin("surcharges"), Category: UsageOrCredit, Income: Revenue,
+	},
+	{
+		Kind: KindCloud, Cause: PlatformCost, Title: "Cloud resources", Name: "Cloud resources", Subject: OfTerm,
+		Reason: "Cloud costs of %s", Origin: otherOrigin("cloud costs"), Category: UsageOrCredit, Income: Revenue,
+	},
+	{
+		Kind: KindShared, Cause: PlatformCost, Title: "Shared costs", Name: "Shared cost", Subject: OfTerm,
+		Reason: "Share of %s", Origin: otherOrigin("shared costs"), Category: UsageOrCredit, Income: Revenue,
+	},
+	{
 		Kind: KindShortfall, Cause: AccountTerms, Title: "Shortfall to the monthly minimum", Name: "Shortfall to the monthly minimum", Subject: OfNothing,
 		Reason: "Shortfall to the monthly minimum", Origin: otherOrigin("shortfall"), Category: AlwaysUsage, Income: Revenue,
 	},
@@ -89,6 +104,7 @@ const (
 	IdleCost                       // The cluster's idle cost.
 	OfferingTerms                  // An Offering's monthly terms.
 	AccountTerms                   // A BillingAccount's contract.
+	PlatformCost                   // A cloud's bill or a SharedCost.
 )
 
 // A Subject is what tells apart the lines of one kind and Subscription or account.
@@ -98,7 +114,7 @@ type Subject int
 const (
 	OfNothing Subject = iota + 1
 	OfSource          // The meter with its class.
-	OfTerm            // The id of a discount or a prepaid credit.
+	OfTerm            // The id of an account's term, a cloud's service or the name of a SharedCost.
 )
 
 // A Category decides the FOCUS ChargeCategory of a line.
@@ -144,10 +160,11 @@ func (k Kind) Definition() *KindDefinition {
 	return &KindDefinition{}
 }
 
-// Contractual reports whether the kind follows from monthly terms or from an account's contract.
+// Contractual reports whether the kind is computed from a month's contract record: monthly terms,
+// an account's terms, cloud costs and shared costs. A close books them under one id.
 func (k Kind) Contractual() bool {
 	cause := k.Definition().Cause
-	return cause == OfferingTerms || cause == AccountTerms
+	return cause == OfferingTerms || cause == AccountTerms || cause == PlatformCost
 }
 
 // PerAccount reports whether a statement has the kind for its account as a whole.

@@ -10,6 +10,8 @@ import (
 // A Record holds the inputs of a month's contracts that can change later. A close stores its
 // JSON, and the month is settled again on the same terms.
 type Record struct {
+	Platform
+
 	Period   bill.Period `json:"period"`   // A whole month.
 	Accounts []Account   `json:"accounts"` // As [Account.During] returns them.
 

@@ -48,11 +48,12 @@ func WithoutMinimums(accounts []Account) []Account {
 	return accounts
 }
 
-// At returns the record as an estimate at a time applies it. A minimum counts once its month
-// has begun, so that the bill of a future month is not a shortfall. A zero now sets no limit.
+// At returns the record as an estimate at a time applies it. A minimum or a pool counts once its
+// month has begun, so that a future month has no bill. A zero now sets no limit.
 func (r Record) At(now time.Time) Record {
 	if !now.IsZero() && r.Period.From.After(now) {
 		r.Accounts = WithoutMinimums(r.Accounts)
+		r.Shared = nil
 	}
 	return r
 }

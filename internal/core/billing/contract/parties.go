@@ -22,7 +22,14 @@ type party struct {
 	offeringUID   string
 	activatedAt   time.Time
 	deactivatedAt time.Time
+	deletedAt     time.Time
 	labels        []datedLabels // Of its namespace, oldest first.
+	versions      []datedID     // Oldest first.
+}
+
+type datedID struct {
+	from time.Time
+	id   int64
 }
 
 type datedLabels struct {
@@ -32,12 +39,14 @@ type datedLabels struct {
 
 // A PartyVersion is one recorded version of a Subscription.
 type PartyVersion struct {
+	ID                      int64
 	UID                     string
 	Namespace, NamespaceUID string
 	Offering, OfferingUID   string // The name is NAMESPACE/NAME. The uid is empty if it is unknown.
 	ValidFrom               time.Time
 	ActivatedAt             time.Time
 	DeactivatedAt           time.Time
+	DeletedAt               time.Time
 
 	// Labels are those of the namespace. They are empty if a collector recorded the version,
 	// because it cannot read namespaces, or if the namespace was deleted.
@@ -59,6 +68,8 @@ func (ps *Parties) Add(v PartyVersion) {
 	p.offeringUID = intern(cmp.Or(v.OfferingUID, p.offeringUID))
 	p.activatedAt = v.ActivatedAt
 	p.deactivatedAt = v.DeactivatedAt
+	p.deletedAt = v.DeletedAt
+	p.versions = append(p.versions, datedID{from: v.ValidFrom, id: v.ID})
 	if len(v.Labels) > 0 {
 		dated := datedLabels{from: v.ValidFrom, labels: v.Labels}
 		p.labels = appendChanged(p.labels, dated)

@@ -30,8 +30,10 @@ func (s Selector) Matches(labels map[string]string) bool {
 		}
 	}
 	unmet := slices.ContainsFunc(s.MatchExpressions, func(r Requirement) bool { return !r.met(labels) })
-	return !unmet && len(s.MatchLabels)+len(s.MatchExpressions) > 0
+	return !unmet && !s.empty()
 }
+
+func (s Selector) empty() bool { return len(s.MatchLabels)+len(s.MatchExpressions) == 0 }
 
 func (r Requirement) met(labels map[string]string) bool {
 	value, has := labels[r.Key]

@@ -16,7 +16,7 @@ import (
 // A stepKey identifies the lines of a month that one statement line adds up.
 type stepKey struct {
 	kind     bill.Kind
-	payer    string // The uid of the account or, for monthly terms, of the Subscription.
+	payer    string // The uid of the account or, unless the kind is per account, of the Subscription.
 	source   meter.Name
 	termID   string
 	currency string
@@ -24,6 +24,7 @@ type stepKey struct {
 
 // An Explanation gives the details of the statement lines that follow from one month's contracts.
 type Explanation struct {
+	platform contract.Platform
 	accounts map[string]*contract.Account
 	pools    map[stepKey]*Pool
 	due      map[stepKey]money.Micros
@@ -32,7 +33,7 @@ type Explanation struct {
 
 // Explain indexes the result.
 func (r ContractResult) Explain() Explanation {
-	e := Explanation{accounts: map[string]*contract.Account{}, pools: map[stepKey]*Pool{}, due: map[stepKey]money.Micros{}, bases: map[stepKey]money.Micros{}}
+	e := Explanation{platform: r.Record.Platform, accounts: map[string]*contract.Account{}, pools: map[stepKey]*Pool{}, due: map[stepKey]money.Micros{}, bases: map[stepKey]money.Micros{}}
 	for i := range r.Pools {
 		p := &r.Pools[i]
 		for _, uid := range p.UIDs {
@@ -41,7 +42,7 @@ func (r ContractResult) Explain() Explanation {
 	}
 	for _, l := range r.Due {
 		key := stepKey{kind: l.Kind, payer: l.AccountUID, termID: l.TermID, currency: l.Currency}
-		if l.Kind == bill.KindTerms {
+		if !l.Kind.PerAccount() {
 			key.payer = l.UID
 			key.source = l.Meter
 		}
@@ -67,7 +68,7 @@ func (r ContractResult) Explain() Explanation {
 // readers of s may see the figures of a pool of several Subscriptions.
 func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown func(*Pool) bool) statement.LineDetails {
 	key := stepKey{kind: l.Kind, payer: s.AccountUID, termID: l.TermID, currency: s.Currency}
-	if l.Kind == bill.KindTerms {
+	if !l.Kind.PerAccount() {
 		key.payer = l.UID
 		key.source = l.Source()
 	}
@@ -78,6 +79,8 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 	switch pool := e.pools[key]; {
 	case pool != nil && (len(pool.UIDs) == 1 || shown(pool)):
 		d.Terms = pool.details()
+	case l.Kind == bill.KindShared:
+		d.DisplayName = e.platform.DisplayName(l.TermID)
 	case l.Kind == bill.KindDiscount && discount >= 0:
 		d.Percent = account.Discounts[discount].Percent
 		d.Meters = account.Discounts[discount].Meters

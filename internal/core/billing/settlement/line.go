@@ -31,9 +31,11 @@ type Line struct {
 	// Quantity is that of a charge, or what a re-rating adds to it. Only monthly terms need it.
 	Quantity decimal.Decimal
 
-	// AccountUID is set in the lines that follow from a BillingAccount, and TermID names the
-	// discount or credit. Access to a namespace does not show these lines.
-	AccountUID, TermID string
+	// AccountUID is set in the lines that follow from a BillingAccount. Access to a namespace
+	// does not show these lines.
+	AccountUID string
+
+	TermID string // See [bill.OfTerm].
 }
 
 // Unbooked reports whether Settle has computed the line, so that only a close or a

@@ -18,7 +18,8 @@ type Month struct {
 	Contract *Contract // Nil if neither monthly terms nor accounts are to be applied.
 }
 
-// A Contract holds the inputs for a month's monthly terms, discounts, minimums and credits.
+// A Contract holds the inputs for a month's monthly terms, its accounts' terms, and its cloud and
+// shared costs.
 type Contract struct {
 	contract.Record
 
@@ -27,6 +28,8 @@ type Contract struct {
 	// Base are the month's charges, corrections, re-ratings and booked idle shares, and Booked
 	// the lines of earlier settlements of the Contract.
 	Base, Booked []Line
+
+	Selected bill.Selection // The Subscriptions that Booked covers. It limits the cloud costs and shares.
 
 	// Credits says what other months have drawn. If nil, the credits' Available amounts apply, as
 	// when a close is verified.
@@ -55,10 +58,9 @@ type ContractResult struct {
 }
 
 // Settle returns the recorded charges and adjustments together with what the months still
-// owe: monthly terms, idle shares, discounts, shortfalls and prepaid credits, minus those that
-// are booked. A month that was closed is thus settled again by passing it again. The months
-// must be oldest first, because each draws on what the earlier ones leave of a credit.
-// Settle does not change its arguments. Its errors are
+// owe: the lines of each step, minus those that are booked. A month that was closed is thus
+// settled again by passing it again. The months must be oldest first, because each draws on what
+// the earlier ones leave of a credit. Settle does not change its arguments. Its errors are
 // [money.ErrOverflow] and those of [Idle.Charges].
 func Settle(recorded []Line, months ...Month) (Result, error) {
 	r := Result{Lines: slices.Clone(recorded)}

@@ -18,6 +18,8 @@ var steps = []struct {
 	{bill.KindTerms, (*settling).applyTerms},
 	{bill.KindIdle, (*settling).shareIdle},
 	{bill.KindDiscount, (*settling).applyDiscounts},
+	{bill.KindCloud, (*settling).addCloudCosts},
+	{bill.KindShared, (*settling).shareCosts},
 	{bill.KindShortfall, (*settling).addShortfalls},
 	{bill.KindPrepaid, (*settling).drawCredits},
 }

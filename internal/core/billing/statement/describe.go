@@ -122,7 +122,7 @@ func (s *Statement) description(l *Line) string {
 	case bill.OfSource:
 		return kind.Name + ": " + s.title(l.Source(), l.UID)
 	case bill.OfTerm:
-		return kind.Name + ": " + l.TermID
+		return kind.Name + ": " + cmp.Or(l.DisplayName, l.TermID)
 	case bill.OfNothing:
 		return kind.Name
 	}

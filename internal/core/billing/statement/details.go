@@ -67,6 +67,8 @@ type LineDetails struct {
 
 	Terms *MonthlyTerms `json:"terms,omitempty"`
 
+	DisplayName string `json:"displayName,omitempty"` // Replaces the term's id in the description.
+
 	// A discount takes Percent off Base, the month's amounts of Meters or, without any, all.
 	// A shortfall raises Base to Minimum.
 	Percent decimal.Decimal `json:"percent,omitzero"`

@@ -1,0 +1,166 @@
+package month
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pool"
+	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
+)
+
+// Platform returns a month's cloud costs and pools as they stand, for the whole cluster. They
+// must not reach tenants. The caller must not change them.
+func (l *Loader) Platform(ctx context.Context, month bill.Month) (contract.Platform, error) {
+	recorded, err := l.Record(ctx, month)
+	if err != nil {
+		return contract.Platform{}, err
+	}
+	reratings, err := l.readReratings(ctx, month, current)
+	if err != nil {
+		return contract.Platform{}, err
+	}
+	layers, _ := reratings.inEffect(nil)
+	return l.loadPlatform(ctx, platformRequest{month: month, recorded: recorded.Platform, layers: layers, allCloud: true}, view{})
+}
+
+// SharedCosts returns the histories of the cluster's SharedCosts.
+func (l *Loader) SharedCosts() contract.SharedCosts { return l.sharedCosts }
+
+// A platformRequest names a month whose cloud costs and pools are loaded.
+type platformRequest struct {
+	month    bill.Month
+	recorded contract.Platform // What the month's close stored.
+	layers   []*rerating.Layer
+
+	// allCloud requests the cloud costs even if no Subscription or pool can take any.
+	allCloud bool
+
+	// charges are those of the whole cluster. If nil, they are read. proposed is added to them.
+	charges  []store.ChargeSum
+	proposed []settlement.Line
+}
+
+// loadPlatform returns a month's cloud costs and pools. A closed month keeps its weights and
+// pools, except that it follows a cloud's later deliveries.
+func (l *Loader) loadPlatform(ctx context.Context, r platformRequest, v view) (p contract.Platform, err error) {
+	if v.history == asClosed {
+		return r.recorded, nil
+	}
+	if l.closes.Closed(r.month) {
+		p.Shared = slices.Clone(r.recorded.Shared)
+	} else if p.Shared, err = l.openPools(ctx, r, v); err != nil {
+		return p, err
+	}
+	if !r.allCloud && len(l.cloudPayers) == 0 && p.CloudPool() == nil {
+		return p, nil
+	}
+	cloud, err := l.loadCloud(ctx, r, v)
+	if err != nil {
+		return p, err
+	}
+	return p.WithCloud(cloud)
+}
+
+// loadCloud returns nil if the month has no delivery.
+func (l *Loader) loadCloud(ctx context.Context, r platformRequest, v view) (_ *cloudbill.Record, err error) {
+	deliveries, read := l.deliveries[r.month]
+	if !read {
+		if deliveries, err = l.snapshot.CloudDeliveries(ctx, r.month); err != nil {
+			return nil, err
+		}
+		l.deliveries[r.month] = deliveries
+	}
+	if len(deliveries) == 0 {
+		return nil, nil //nolint:nilnil // Having no cloud bill is not an error.
+	}
+	currency := cmp.Or(r.recorded.Cloud, &cloudbill.Record{}).Currency
+	if currency == "" {
+		if currency, err = l.snapshot.BillingCurrency(ctx, r.month); err != nil {
+			return nil, err
+		}
+	}
+	if currency == bill.UnknownCurrency {
+		currency = cmp.Or(l.assumedCurrency(r.month, v), currency)
+	}
+	record, err := cloudbill.Attribute(r.month, deliveries, l.cloudPayers, currency)
+	return &record, err
+}
+
+func (l *Loader) assumedCurrency(month bill.Month, v view) string {
+	return cmp.Or(l.closes.Covering(month).AssumedCurrency, v.assumedCurrency)
+}
+
+// openPools returns the pools of an open month, without the totals of cloud costs. Whatever the
+// view selects, they have the recipients of the whole cluster.
+func (l *Loader) openPools(ctx context.Context, r platformRequest, v view) ([]pool.Pool, error) {
+	pools, err := l.sharedCosts.Pools(r.month)
+	if err != nil || len(pools) == 0 {
+		return nil, err
+	}
+	parties, err := l.clusterParties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	lines, err := l.weighingLines(ctx, r, v, pools)
+	if err != nil {
+		return nil, err
+	}
+	for i := range pools {
+		p := &pools[i]
+		if len(p.Namespaces) == 0 {
+			continue
+		}
+		usage, err := l.snapshot.PooledUsage(ctx, r.month, p.Namespaces, r.layers)
+		if err != nil {
+			return nil, err
+		}
+		if err := p.SetUsage(usage.Cost, bill.Period{From: usage.From, To: usage.Through}, r.month); err != nil {
+			return nil, err
+		}
+	}
+	return l.sharedCosts.Weigh(pools, r.month, parties, settlement.Weights(lines)), nil
+}
+
+// weighingLines returns the cluster's charges and re-ratings of a month, as far as the pools need them.
+func (l *Loader) weighingLines(ctx context.Context, r platformRequest, v view, pools []pool.Pool) (_ []settlement.Line, err error) {
+	if !slices.ContainsFunc(pools, func(p pool.Pool) bool { return p.Split != pool.Evenly }) {
+		return nil, nil
+	}
+	charges := r.charges
+	if charges == nil {
+		divides := func(source meter.Name) bool {
+			return slices.ContainsFunc(pools, func(p pool.Pool) bool { return p.Meter == source })
+		}
+		reader := store.ChargeReader{Snapshot: l.snapshot, Unweighed: slices.DeleteFunc(meter.Sources(), divides)}
+		if charges, err = reader.Month(ctx, r.month, nil); err != nil {
+			return nil, err
+		}
+	}
+	if v.history == asCharged {
+		final := slices.DeleteFunc(slices.Clone(charges), func(c store.ChargeSum) bool { return !c.Final })
+		return append(store.Lines(final, v.assumedCurrency), r.proposed...), nil
+	}
+	adjustments, err := l.readAdjustments(ctx, "the adjustments", sqlFile("month_adjustments"), r.month, nil, current)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(store.Lines(charges, v.assumedCurrency), adjustments, r.proposed), nil
+}
+
+// clusterParties is readParties without the Snapshot's scope.
+func (l *Loader) clusterParties(ctx context.Context) (_ *contract.Parties, err error) {
+	if l.snapshot.Scope.All() {
+		return l.readParties(ctx)
+	}
+	if l.allParties == nil {
+		l.allParties, err = l.queryParties(ctx, l.snapshot.Cluster())
+	}
+	return l.allParties, err
+}

@@ -1,0 +1,190 @@
+package contract
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pool"
+)
+
+// A SharedCost is one recorded version of that kind: its spec, and the last two JSON fields.
+type SharedCost struct {
+	Months
+
+	UID       string    `json:"-"`
+	Name      string    `json:"-"`
+	CreatedAt time.Time `json:"-"`
+	ValidFrom time.Time `json:"-"`
+	DeletedAt time.Time `json:"-"`
+
+	DisplayName string          `json:"displayName,omitempty"`
+	Amount      decimal.Decimal `json:"amount,omitzero"`
+	Currency    string          `json:"currency,omitempty"`
+	Namespaces  *Selector       `json:"namespaces,omitempty"`
+	CloudCosts  *struct{}       `json:"cloudCosts,omitempty"`
+	Split       pool.Split      `json:"split,omitempty"`
+	Meter       meter.Name      `json:"meter,omitempty"`
+	Recipients  Selector        `json:"recipients,omitzero"` // An empty one selects all.
+
+	// AppliesFrom is as in [Version].
+	AppliesFrom string `json:"appliesFrom,omitempty"`
+
+	// Selected is what Namespaces selected. The database has no labels of namespaces without
+	// Subscriptions.
+	Selected []SelectedNamespace `json:"selected,omitempty"`
+}
+
+// A SelectedNamespace is a namespace whose unbilled usage a SharedCost pools. One that was
+// deleted while it was selected stays in the pool of that month.
+type SelectedNamespace struct {
+	Name      string    `json:"name"`
+	DeletedAt time.Time `json:"deletedAt,omitzero"`
+}
+
+// A SharedCostHistory holds the versions of all SharedCosts that have had one name, oldest first.
+// Going by name keeps an object that was restored from a backup from counting twice.
+type SharedCostHistory []SharedCost
+
+// In returns the version on which a month is settled, or nil: the one at the month's end, unless
+// a later one names the month.
+func (h SharedCostHistory) In(month bill.Month) *SharedCost {
+	var in *SharedCost
+	for i := range h {
+		// The from of a new object adds the SharedCost to ended months, but replaces none.
+		dated := h.isCreation(i) && h[i].names(month) && (in == nil || !h.lasts(in, month))
+		if dated || h.effectiveFrom(i).Before(month.End()) {
+			in = &h[i]
+		}
+	}
+	if in == nil || !in.Contains(month) || !h.lasts(in, month) {
+		return nil
+	}
+	return in
+}
+
+// Outdated reports whether a month is settled on another spec than the newest version has for it.
+func (h SharedCostHistory) Outdated(month bill.Month) bool {
+	in := h.In(month)
+	newest := &h[len(h)-1]
+	if !newest.DeletedAt.IsZero() {
+		return in != nil
+	}
+	if in == nil {
+		return newest.names(month) && newest.Contains(month)
+	}
+	return !newest.Contains(month) || !in.sameTerms(newest)
+}
+
+func (c *SharedCost) sameTerms(other *SharedCost) bool {
+	return c.Amount.Equal(other.Amount) && c.Currency == other.Currency && c.content() == other.content() &&
+		c.Split == other.Split && c.Meter == other.Meter &&
+		reflect.DeepEqual(c.Namespaces, other.Namespaces) && reflect.DeepEqual(c.Recipients, other.Recipients)
+}
+
+func (h SharedCostHistory) isCreation(i int) bool { return i == 0 || h[i].UID != h[i-1].UID }
+
+// effectiveFrom returns when version i takes effect. The annotation dates only the version that
+// sets or changes it.
+func (h SharedCostHistory) effectiveFrom(i int) time.Time {
+	recorded := h[i].ValidFrom
+	if h.isCreation(i) {
+		recorded = h[i].CreatedAt
+	}
+	if i > 0 && h[i].AppliesFrom == h[i-1].AppliesFrom {
+		return recorded
+	}
+	if month, valid := ParseAppliesFrom(h[i].AppliesFrom); valid {
+		return month.Start()
+	}
+	return recorded
+}
+
+// lasts reports whether the object of a version was not deleted before a month ended.
+func (h SharedCostHistory) lasts(v *SharedCost, month bill.Month) bool {
+	return !slices.ContainsFunc(h, func(other SharedCost) bool {
+		return other.UID == v.UID && !other.DeletedAt.IsZero() && other.DeletedAt.Before(month.End())
+	})
+}
+
+func (c *SharedCost) content() pool.Content {
+	switch {
+	case c.Namespaces != nil:
+		return pool.UnbilledUsage
+	case c.CloudCosts != nil:
+		return pool.CloudCosts
+	}
+	return pool.FixedAmount
+}
+
+// SharedCosts are the histories of a cluster, ordered by name.
+type SharedCosts []SharedCostHistory
+
+// NewSharedCosts groups versions that are oldest first.
+func NewSharedCosts(versions []SharedCost) (all SharedCosts) {
+	sorted := slices.Clone(versions)
+	slices.SortStableFunc(sorted, func(a, b SharedCost) int { return cmp.Compare(a.Name, b.Name) })
+	for i := range sorted {
+		if i == 0 || sorted[i].Name != sorted[i-1].Name {
+			all = append(all, nil)
+		}
+		all[len(all)-1] = append(all[len(all)-1], sorted[i])
+	}
+	return all
+}
+
+// In returns the SharedCosts that a month has, ordered by name.
+func (all SharedCosts) In(month bill.Month) (in []*SharedCost) {
+	for _, h := range all {
+		if c := h.In(month); c != nil {
+			in = append(in, c)
+		}
+	}
+	return in
+}
+
+// Pools returns a pool for each result of In, without recipients, and with a total only if that
+// is fixed. A namespace, and the cloud costs, go to the first that names them. The only error is
+// [money.ErrOverflow].
+func (all SharedCosts) Pools(month bill.Month) (pools []pool.Pool, _ error) {
+	taken := map[string]bool{}
+	cloudPool := ""
+	for _, c := range all.In(month) {
+		p := pool.Pool{Name: c.Name, DisplayName: c.DisplayName, Content: c.content(), Split: cmp.Or(c.Split, pool.ByCost), Meter: c.Meter}
+		switch p.Content {
+		case pool.FixedAmount:
+			micros, err := Sum{Amount: c.Amount}.Micros()
+			if err != nil {
+				return nil, err
+			}
+			if err := p.Total.Add(c.Currency, bill.Micros(micros)); err != nil {
+				return nil, err
+			}
+			p.Expected = p.Total
+		case pool.CloudCosts:
+			p.PooledBy = cloudPool
+			cloudPool = cmp.Or(cloudPool, c.Name)
+		case pool.UnbilledUsage:
+			p.Namespaces = c.take(month, taken)
+		}
+		pools = append(pools, p)
+	}
+	return pools, nil
+}
+
+// take returns the sorted namespaces of a month that are not taken, and marks them.
+func (c *SharedCost) take(month bill.Month, taken map[string]bool) (names []string) {
+	for _, n := range c.Selected {
+		existed := n.DeletedAt.IsZero() || n.DeletedAt.After(month.Start())
+		if existed && !taken[n.Name] {
+			taken[n.Name] = true
+			names = append(names, n.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}

@@ -1,0 +1,1 @@
+DROP TABLE cloud_costs, cloud_deliveries;
