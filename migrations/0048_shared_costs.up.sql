@@ -24,8 +24,8 @@ CREATE TRIGGER version_is_history BEFORE UPDATE ON shared_costs
     EXECUTE FUNCTION finops_refuse_change('a version is history; only deleted_at may be set');
 ALTER TABLE shared_costs ENABLE ALWAYS TRIGGER version_is_history;
 
--- A surcharge and a one-time fee belong to an account. A cloud cost and a share belong to a Subscription, and their
--- term_id is the cloud's service or the name of the SharedCost.
+-- A surcharge and a one-time fee belong to an account, and a manual credit can. A cloud cost and a share belong to a
+-- Subscription, and their term_id is the cloud's service or the name of the SharedCost.
 ALTER TABLE adjustments
     DROP CONSTRAINT id_is_valid,
     DROP CONSTRAINT kind_is_known,
@@ -37,7 +37,7 @@ ALTER TABLE adjustments
         kind IN ('credit', 'correction', 'rerate', 'idle', 'terms', 'discount', 'surcharge', 'cloud', 'shared', 'shortfall', 'prepaid', 'fee')),
     ADD CONSTRAINT adjustment_has_a_payer CHECK (
         subscription_uid IS NOT NULL AND subscription_version_id IS NOT NULL
-        OR kind IN ('surcharge', 'shortfall', 'prepaid', 'fee') AND account_uid IS NOT NULL);
+        OR kind IN ('surcharge', 'shortfall', 'prepaid', 'fee', 'credit') AND account_uid IS NOT NULL);
 
 -- The ids in cloud_deliveries that were current at the close, for its month and all earlier ones.
 ALTER TABLE billing_periods ADD COLUMN cloud_deliveries BIGINT[];

@@ -32,7 +32,7 @@ type Account struct {
 	Billed bill.Sums `json:"billed"`
 }
 
-// A Step is the sum of the lines of one kind and source, discount or prepaid credit.
+// A Step is the sum of the lines of one kind and source or term.
 type Step struct {
 	Kind     bill.Kind   `json:"kind"`
 	Meter    string      `json:"meter,omitempty"`
@@ -42,7 +42,8 @@ type Step struct {
 	Amount   bill.Micros `json:"amountMicros"`
 	Subtotal bill.Micros `json:"subtotalMicros"` // Including this step.
 
-	// A discount is Percent of Base. A shortfall raises the subtotal to Minimum.
+	// A discount or a surcharge is Percent of Base, and a surcharge at least Minimum. A shortfall
+	// raises the subtotal to Minimum.
 	Percent string       `json:"percent,omitempty"`
 	Base    *bill.Micros `json:"baseMicros,omitempty"`
 	Minimum *bill.Micros `json:"minimumMicros,omitempty"`
@@ -50,7 +51,7 @@ type Step struct {
 	// These are a prepaid credit's balance before and after the month.
 	Available *bill.Micros `json:"availableMicros,omitempty"`
 	Left      *bill.Micros `json:"leftMicros,omitempty"`
-	Expires   bool         `json:"expires,omitempty"` // Left is lost, because this is the credit's last month.
+	Expires   bool         `json:"expires,omitempty"` // Left is lost, because the credit is recurring or this is its last month.
 }
 
 // Source returns the meter with its class.
@@ -79,8 +80,11 @@ func BuildAccount(ctx context.Context, s *store.Snapshot, name string, period bi
 	if err := all.addTerms(&settled.Account, period); err != nil {
 		return Account{}, err
 	}
+	if err := all.addSurcharges(settled); err != nil {
+		return Account{}, err
+	}
 	for _, step := range all.sorted(&settled.Account) {
-		if step.Minimum != nil && step.Amount == 0 && a.Total[step.Currency] < *step.Minimum {
+		if step.Kind == bill.KindShortfall && step.Minimum != nil && step.Amount == 0 && a.Total[step.Currency] < *step.Minimum {
 			continue // The minimum is not due for this month.
 		}
 		if err := a.Total.Add(step.Currency, step.Amount); err != nil {
@@ -107,32 +111,71 @@ func (all steps) get(key stepKey) *Step {
 	return all[key]
 }
 
+func addAmount(to *bill.Micros, l settlement.Line) error {
+	sum := bill.Sums{l.Currency: *to}
+	if err := sum.Add(l.Currency, bill.Micros(l.Amount)); err != nil {
+		return err
+	}
+	*to = sum[l.Currency]
+	return nil
+}
+
 // addLines adds up the lines, and the bases of the discounts.
 func (all steps) addLines(settled month.Breakdown) error {
-	add := func(to *bill.Micros, l settlement.Line) error {
-		sum := bill.Sums{l.Currency: *to}
-		if err := sum.Add(l.Currency, bill.Micros(l.Amount)); err != nil {
-			return err
-		}
-		*to = sum[l.Currency]
-		return nil
-	}
 	for _, l := range settled.Lines {
 		key := stepKey{kind: l.Kind, termID: l.TermID, currency: l.Currency}
 		if !l.Kind.PerAccount() {
 			key.source = l.Meter
 		}
-		if err := add(&all.get(key).Amount, l); err != nil {
+		if err := addAmount(&all.get(key).Amount, l); err != nil {
 			return err
 		}
-		if d := settled.Account.Discount(l.Meter); d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
+		if d := settled.Account.Discount(settled.Record.Item(l.UID, l.Meter)); d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
 			step := all.get(stepKey{kind: bill.KindDiscount, termID: d.ID, currency: l.Currency})
 			step.Percent = d.Percent.String()
 			step.Base = cmp.Or(step.Base, new(bill.Micros))
-			if err := add(step.Base, l); err != nil {
+			if err := addAmount(step.Base, l); err != nil {
 				return err
 			}
 		}
+	}
+	return nil
+}
+
+// addSurcharges describes the surcharges that have a line. It must follow addLines.
+func (all steps) addSurcharges(settled month.Breakdown) error {
+	for i := range settled.Account.Surcharges {
+		term := &settled.Account.Surcharges[i]
+		covered := settlement.Surcharged(settled.Record, term, settled.Lines)
+		for key, step := range all {
+			if key.kind != bill.KindSurcharge || key.termID != term.ID {
+				continue
+			}
+			if err := step.describeSurcharge(term, covered); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *Step) describeSurcharge(term *contract.Surcharge, covered []settlement.Line) error {
+	s.Percent = term.Percent.String()
+	s.Base = new(bill.Micros)
+	for _, l := range covered {
+		if l.Currency != s.Currency {
+			continue
+		}
+		if err := addAmount(s.Base, l); err != nil {
+			return err
+		}
+	}
+	least, err := term.Least()
+	if err != nil {
+		return err
+	}
+	if term.HasMinimum() && term.Currency == s.Currency && s.Amount >= bill.Micros(least) { // Otherwise it is not due.
+		s.Minimum = new(bill.Micros(least))
 	}
 	return nil
 }
@@ -144,7 +187,7 @@ func (all steps) addTerms(account *contract.Account, month bill.Month) error {
 		available := bill.Micros(c.Available)
 		step.Available = &available
 		step.Left = new(available + step.Amount)
-		step.Expires = *step.Left > 0 && c.Until == month
+		step.Expires = *step.Left > 0 && (c.Until == month || c.Recurring)
 	}
 	if account.Minimum == nil {
 		return nil

@@ -43,6 +43,9 @@ type Pool struct {
 	RoundUpTo decimal.Decimal `json:"roundUpTo"` // Zero does not round.
 	Included  decimal.Decimal `json:"included"`
 	Tiers     contract.Tiers  `json:"tiers"`
+
+	// MonthHours is set if the terms count unit-months. The quantities are still in unit-hours.
+	MonthHours int64 `json:"monthHours,omitempty"`
 }
 
 // A Share holds charges, including re-ratings, and the line that the terms add to them.
@@ -101,6 +104,7 @@ func termsOf(settled month.Breakdown, uid string) ([]MonthlyTerms, error) {
 			continue
 		}
 		t.Pool = &Pool{Weighing: p.Weighing, Subscriptions: len(p.UIDs), RoundUpTo: p.Terms.RoundUpTo, Included: p.Terms.Included, Tiers: p.Terms.Tiers}
+		t.Pool.MonthHours = p.MonthHours
 		t.Pool.Charged = bill.Micros(p.Charged)
 		if len(p.UIDs) == 1 {
 			t.Pool.Subscription = v.Namespace + "/" + v.Name

@@ -163,7 +163,7 @@ func (b *billingAccounts) excludes(e *focus.Entry) bool {
 // discount returns the discount that a close has recorded for an entry, or nil.
 func (b *billingAccounts) discount(e *focus.Entry) *contract.Discount {
 	if terms := b.terms[monthOf{e.Subscription.UID, bill.MonthOf(e.Start)}]; terms != nil {
-		return terms.Discount(e.Meter)
+		return terms.Discount(contract.Item{Source: e.Meter, Offering: e.Subscription.Offering})
 	}
 	return nil
 }

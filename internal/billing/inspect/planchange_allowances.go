@@ -61,8 +61,12 @@ func allowances(in gate.Input) (map[meter.Name]string, error) {
 	described := map[meter.Name]string{}
 	for name, terms := range spec.Pricing.Terms() {
 		var parts []string
+		unit := ""
+		if terms.PerMonth() {
+			unit = " unit-months"
+		}
 		if terms.Included.Sign() > 0 {
-			parts = append(parts, terms.Included.String()+" included")
+			parts = append(parts, terms.Included.String()+unit+" included")
 		}
 		if len(terms.Tiers.Steps) > 1 {
 			parts = append(parts, "tiers that count from zero")

@@ -20,6 +20,7 @@ type Breakdown struct {
 	Lines    []settlement.Line
 	Pools    []settlement.Pool
 	Versions map[int64]*bill.Version
+	Record   contract.Record // It says which terms apply to a line.
 
 	// Partial means that the other Subscriptions of Account were not read, so that the lines
 	// and pools with an AccountUID have wrong figures.
@@ -106,7 +107,7 @@ func (l *Loader) breakDown(ctx context.Context, span Span, uids []string, accoun
 	if err != nil {
 		return Breakdown{}, err
 	}
-	credits, err := l.readAdjustments(ctx, "the credits", sqlFile("month_credits"), month, uids, current)
+	credits, err := l.readAdjustments(ctx, "the fees and credits", sqlFile("month_credits"), month, uids, current)
 	if err != nil {
 		return Breakdown{}, err
 	}
@@ -121,7 +122,7 @@ func (l *Loader) breakDown(ctx context.Context, span Span, uids []string, accoun
 	lines = append(lines, own.Due...)
 
 	membership := l.memberships[month]
-	b := Breakdown{Closed: l.closes.Closed(month), Versions: versions}
+	b := Breakdown{Closed: l.closes.Closed(month), Versions: versions, Record: own.Record}
 	b.Lines = slices.DeleteFunc(lines, func(line settlement.Line) bool {
 		if line.UID == "" {
 			return line.AccountUID != accountUID

@@ -98,8 +98,8 @@ func (l *Loader) DueBefore(ctx context.Context, end bill.Month) (due []bill.Mont
 // although it did not exist at its end.
 func (l *Loader) billsWithoutCharges(ctx context.Context, month bill.Month) (bool, error) {
 	hasMinimum := func(h contract.History) bool {
-		minimum := h.In(month).Minimum
-		return minimum != nil && minimum.Contains(month)
+		in := h.In(month)
+		return in.HasMinimum(month)
 	}
 	if !slices.ContainsFunc(l.histories, hasMinimum) && len(l.sharedCosts)+len(l.cloudPayers) == 0 {
 		return false, nil

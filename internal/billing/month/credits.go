@@ -46,7 +46,8 @@ func (l *Loader) otherDraws(ctx context.Context, month bill.Month) (_ *settlemen
 }
 
 // linkedMonths returns the other closed months whose draws can change with those of the given
-// ones, oldest first: the later ones in which one of the same accounts has a credit.
+// ones, oldest first: the later ones in which one of the same accounts has a credit that
+// carries over.
 func (l *Loader) linkedMonths(ctx context.Context, changed []bill.Month) (linked []bill.Month, _ error) {
 	if len(changed) == 0 || slices.Min(changed) >= l.closes.Last() || !l.hasCredits(0) {
 		return nil, nil
@@ -64,7 +65,8 @@ func (l *Loader) linkedMonths(ctx context.Context, changed []bill.Month) (linked
 			if len(a.Credits) == 0 {
 				continue
 			}
-			isLinked = isLinked || affected[a.UID]
+			carriesOver := slices.ContainsFunc(a.Credits, func(c contract.Credit) bool { return !c.Recurring })
+			isLinked = isLinked || affected[a.UID] && carriesOver
 			affected[a.UID] = affected[a.UID] || isChanged
 		}
 		if isLinked && !isChanged {

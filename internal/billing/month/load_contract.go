@@ -63,6 +63,9 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 	if v.history == asClosed {
 		return c, nil
 	}
+	if c.Currency, err = l.minimumCurrency(ctx, c.Accounts, r.month, v); err != nil {
+		return nil, err
+	}
 	if c.Credits, err = l.otherDraws(ctx, r.month); err != nil {
 		return nil, err
 	}
@@ -80,6 +83,24 @@ func (l *Loader) setPlatform(ctx context.Context, c *settlement.Contract, r plat
 		}
 	}
 	return nil
+}
+
+// minimumCurrency returns the month's currency if a surcharge of the accounts can need it, or "".
+func (l *Loader) minimumCurrency(ctx context.Context, accounts []contract.Account, month bill.Month, v view) (string, error) {
+	needs := func(a contract.Account) bool {
+		return slices.ContainsFunc(a.Surcharges, contract.Surcharge.NeedsCurrency)
+	}
+	if !slices.ContainsFunc(accounts, needs) {
+		return "", nil
+	}
+	currency, err := l.snapshot.BillingCurrency(ctx, month)
+	if err != nil {
+		return "", err
+	}
+	if currency == bill.UnknownCurrency {
+		return l.assumedCurrency(month, v), nil
+	}
+	return currency, nil
 }
 
 // decideAccounts adds the Subscriptions of the lines to the members of the month's record.

@@ -18,7 +18,7 @@ type Options struct {
 	// AsOf, if set, hides the closes of later months, so that this month's close can be reproduced.
 	AsOf bill.Month
 
-	// TermsOnly ignores the accounts if none has ever had a discount, a minimum or a credit, and
+	// TermsOnly ignores the accounts if none has ever had terms or an amount of its own, and
 	// no Offering has had monthly terms. It saves work for a caller that needs only amounts.
 	TermsOnly bool
 

@@ -14,6 +14,7 @@ type Plain struct {
 	Accounts []contract.History
 	Parties  *contract.Parties
 	Terms    *contract.Catalog
+	Currency string // Of the PriceBook.
 }
 
 // Settle returns the charges with what the contracts add. As in a bill, that counts in the first
@@ -39,6 +40,7 @@ func (p Plain) Settle() (*Loader, settlement.Result, error) {
 		}
 		months = append(months, settlement.Month{Month: month, Contract: &settlement.Contract{
 			Record: membership.Record(), Terms: p.Terms.Terms(membership, nil), Base: byMonth[month], Credits: &settlement.OtherDraws{},
+			Currency: p.Currency,
 		}})
 	}
 	result, err := settlement.Settle(p.Charges, months...)

@@ -219,7 +219,7 @@ func (t table) head(currency string) []row {
 func group(l *statement.Line, suffix string) []row {
 	name := "Whole account"
 	offering := ""
-	if !l.Kind.PerAccount() {
+	if !l.Kind.OfAccount(l.UID) {
 		name = path.Join(l.LineNamespace, l.Name)
 		offering = "Plan: " + path.Base(l.Offering)
 	}

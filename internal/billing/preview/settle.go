@@ -26,7 +26,7 @@ import (
 // settle applies the contracts to the sums, and returns the bill and the drafts.
 func (r *run) settle(ctx context.Context) (Result, error) {
 	charges := r.ledger.charges()
-	contracts := month.Plain{Period: r.Period, Charges: store.Lines(charges, ""), Parties: r.parties()}
+	contracts := month.Plain{Period: r.Period, Charges: store.Lines(charges, ""), Parties: r.parties(), Currency: r.catalog.book.Currency}
 	var err error
 	if contracts.Accounts, err = r.accounts(); err != nil {
 		return Result{}, err
@@ -111,10 +111,7 @@ func (r *run) monthlyTerms() (*contract.Catalog, error) {
 }
 
 func (r *run) warnOfPartialMonths(p month.Plain) {
-	hasTerms := func(h contract.History) bool {
-		a := h.Newest()
-		return len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0
-	}
+	hasTerms := func(h contract.History) bool { return h.Newest().HasTerms() }
 	if p.Terms.Empty() && !slices.ContainsFunc(p.Accounts, hasTerms) {
 		return
 	}

@@ -25,7 +25,8 @@ type AccountSummary struct {
 	Credits               []CreditBalance
 }
 
-// A CreditBalance divides the amount of a prepaid credit into four parts.
+// A CreditBalance divides the amount of a prepaid credit into four parts. For a recurring credit,
+// they are those of the current month.
 type CreditBalance struct {
 	ID       string `json:"id"`
 	Currency string `json:"currency"`
@@ -165,12 +166,18 @@ func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map
 	for uid, a := range all {
 		for _, c := range a.Account.Credits {
 			key := c.Key(uid)
-			left, expired, err := c.Unused(month, drawn[key]+r.draws[key])
+			booked := drawn[key]
+			estimated := r.draws[key]
+			if c.Recurring { // The current month is open, so nothing is booked for it.
+				booked = 0
+				estimated = r.lastDraws[key]
+			}
+			left, expired, err := c.Unused(month, booked+estimated)
 			if err != nil {
 				return err
 			}
 			a.Credits = append(a.Credits, CreditBalance{
-				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: bill.Micros(r.draws[key]),
+				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(booked), Estimated: bill.Micros(estimated),
 				Expired: bill.Micros(expired), Balance: bill.Micros(left),
 			})
 		}

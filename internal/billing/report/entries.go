@@ -101,8 +101,9 @@ type entryReader struct {
 	accountUID   string // The selected account.
 	inAccount    map[accountVersion]*bill.Version
 
-	estimate month.Estimate
-	draws    contract.Balances // What the estimate takes from each prepaid credit.
+	estimate  month.Estimate
+	draws     contract.Balances // What the estimate takes from each prepaid credit.
+	lastDraws contract.Balances // The same for the last month alone.
 
 	fees map[string]*subscriptionFee // See readFees.
 

@@ -39,6 +39,7 @@ func (r *entryReader) readEstimates(ctx context.Context, visit entryVisitor) (er
 		return err
 	}
 	r.draws = settlement.Draws(lines)
+	r.lastDraws = settlement.DrawsFor(r.query.Period.LastMonth(), lines)
 	r.shares = map[string]map[forecast.Source]bill.Micros{}
 	return r.visitLines(lines, func(e bill.Entry) error {
 		if e.Kind == bill.KindIdle && e.Concerns == bill.MonthOf(e.Time) {

@@ -87,9 +87,9 @@ func (b Booking) prepaid(ctx context.Context, snap *store.Snapshot, loader *mont
 
 // warnOfDroppedContracts warns if rows change a month that cannot be settled again, because
 // retention has dropped its charges, and that an account's terms applied to. The rows must be of
-// one month. Manual credits are ignored, because no terms apply to them.
+// one month. Fees and manual credits are ignored, because no terms apply to them.
 func (b Booking) warnOfDroppedContracts(ctx context.Context, snap *store.Snapshot, rows []statement.Adjustment) error {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(a statement.Adjustment) bool { return a.Kind == bill.KindCredit })
+	rows = slices.DeleteFunc(slices.Clone(rows), func(a statement.Adjustment) bool { return a.Kind.AfterTerms() })
 	if len(rows) == 0 {
 		return nil
 	}
@@ -102,7 +102,7 @@ func (b Booking) warnOfDroppedContracts(ctx context.Context, snap *store.Snapsho
 	if err != nil {
 		return err
 	}
-	accounts = slices.DeleteFunc(accounts, func(a contract.Account) bool { return len(termsOf(a)) == 0 })
+	accounts = slices.DeleteFunc(accounts, func(a contract.Account) bool { return !a.HasTerms() })
 	if len(accounts) == 0 {
 		return nil
 	}
@@ -139,6 +139,9 @@ func accountsOf(ctx context.Context, loader *month.Loader, rows []statement.Adju
 func termsOf(a contract.Account) (terms []string) {
 	for _, d := range a.Discounts {
 		terms = append(terms, fmt.Sprintf("discount %s (%s%%)", d.ID, d.Percent))
+	}
+	for _, s := range a.Surcharges {
+		terms = append(terms, fmt.Sprintf("surcharge %s (%s%%)", s.ID, s.Percent))
 	}
 	if a.Minimum != nil {
 		terms = append(terms, fmt.Sprintf("minimum of %s %s", a.Minimum.Amount, a.Minimum.Currency))

@@ -60,7 +60,7 @@ func (d directory) entries(ctx context.Context, lines []settlement.Line, billed 
 			e.AccountName = account.Name
 			e.AccountUID = account.UID
 		}
-		if l.Kind.PerAccount() {
+		if l.Kind.OfAccount(l.UID) {
 			continue
 		}
 		v := d.versions[l.VersionID]

@@ -15,8 +15,8 @@ import (
 func (d *draft) checkOverdrawn(drawn contract.Balances) error {
 	for i := range d.statements {
 		s := &d.statements[i]
-		again := creditsDrawn(s, d.Month)
-		for _, id := range creditsDrawn(s, d.Month.Next()) {
+		again := d.creditsDrawn(s, d.Month)
+		for _, id := range d.creditsDrawn(s, d.Month.Next()) {
 			history := d.loader.History(s.AccountUID)
 			c := contract.Credit{ID: id, Sum: contract.Sum{Currency: s.Currency}}
 			granted, err := history.Newest().Grant(c)
@@ -43,11 +43,11 @@ func (d *draft) checkOverdrawn(drawn contract.Balances) error {
 }
 
 // creditsDrawn returns the sorted ids of the credits from which a statement takes more than it
-// returns, for the months before one.
-func creditsDrawn(s *statement.Statement, before bill.Month) (ids []string) {
+// returns, for the months before one. The draws of recurring credits do not count.
+func (d *draft) creditsDrawn(s *statement.Statement, before bill.Month) (ids []string) {
 	taken := map[string]bill.Micros{}
 	for i := range s.Lines {
-		if l := &s.Lines[i]; l.Kind == bill.KindPrepaid && l.Period < before {
+		if l := &s.Lines[i]; l.Kind == bill.KindPrepaid && l.Period < before && !d.recurs(s.AccountUID, l) {
 			taken[l.TermID] -= l.Exact
 		}
 	}
@@ -58,4 +58,15 @@ func creditsDrawn(s *statement.Statement, before bill.Month) (ids []string) {
 	}
 	slices.Sort(ids)
 	return ids
+}
+
+// recurs reports whether the credit of a prepaid line was recurring in the line's month.
+func (d *draft) recurs(accountUID string, l *statement.Line) bool {
+	for _, record := range d.contracted.records {
+		i := slices.IndexFunc(record.Accounts, func(a contract.Account) bool { return a.UID == accountUID })
+		if i >= 0 && record.Period.Month() == l.Period {
+			return slices.ContainsFunc(record.Accounts[i].Credits, func(c contract.Credit) bool { return c.ID == l.TermID && c.Recurring })
+		}
+	}
+	return false
 }

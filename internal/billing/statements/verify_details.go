@@ -48,7 +48,7 @@ func (c closeCheck) checkDetails(ctx context.Context, snap *store.Snapshot, d di
 }
 
 func (c closeCheck) checkBalance(s *statement.Statement, b statement.Balance, drawn bill.Micros) {
-	want := b.After(s.Period, drawn)
+	want := b.After(s, drawn)
 	if b.Left != want.Left {
 		c.reportf("%s shows %d micros left of credit %s; the adjustments leave %d", s.Number, b.Left, b.ID, want.Left)
 	}
@@ -108,11 +108,10 @@ func (c closeCheck) checkContractDetails(result settlement.ContractResult) {
 	explained := result.Explain()
 	period := result.Record.Period.Month()
 	id := statement.Optional(statement.ContractID(c.Period))
-	granted := map[contract.CreditKey]bill.Micros{}
+	credits := map[contract.CreditKey]contract.Credit{}
 	for _, a := range result.Record.Accounts {
 		for _, credit := range a.Credits {
-			micros, _ := credit.Micros() // The close has checked it.
-			granted[contract.CreditKey{AccountUID: a.UID, ID: credit.ID, Currency: credit.Currency}] = bill.Micros(micros)
+			credits[credit.Key(a.UID)] = credit
 		}
 	}
 	for i := range c.stored {
@@ -130,10 +129,25 @@ func (c closeCheck) checkContractDetails(result settlement.ContractResult) {
 				c.compareDetails(s, l, explained.Details(s, l, shown))
 			}
 		}
-		for _, b := range s.Credits {
-			if want, recorded := granted[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}]; recorded && period == s.Period && want != b.Granted {
-				c.reportf("%s shows %d micros granted as credit %s; the account had %d", s.Number, b.Granted, b.ID, want)
-			}
+		if period == s.Period {
+			c.checkGrants(s, credits)
+		}
+	}
+}
+
+// checkGrants compares the credits that a statement shows with those that its month had.
+func (c closeCheck) checkGrants(s *statement.Statement, credits map[contract.CreditKey]contract.Credit) {
+	for _, b := range s.Credits {
+		credit, recorded := credits[contract.CreditKey{AccountUID: s.AccountUID, ID: b.ID, Currency: s.Currency}]
+		if !recorded {
+			continue
+		}
+		want, _ := credit.Micros() // The close has checked it.
+		if bill.Micros(want) != b.Granted {
+			c.reportf("%s shows %d micros granted as credit %s; the account had %d", s.Number, b.Granted, b.ID, want)
+		}
+		if credit.Recurring != b.Recurring {
+			c.reportf("%s shows credit %s with recurring: %t; the account had %t", s.Number, b.ID, b.Recurring, credit.Recurring)
 		}
 	}
 }

@@ -210,6 +210,7 @@ interface Pool extends Share {
   included: string;
   billable: string;
   weighted: string;
+  monthHours?: number;
 }
 
 interface AccountExplanation {

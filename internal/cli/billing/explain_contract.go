@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
 func (o *options) explainAccount(ctx context.Context, period string) error {
@@ -55,6 +56,8 @@ func writeAccount(w io.Writer, a explain.Account) {
 
 func ruleOf(s *explain.Step) string {
 	switch {
+	case s.Base != nil && s.Minimum != nil:
+		return fmt.Sprintf("%s%% of %s, at least %s", s.Percent, s.Base.Decimal(), s.Minimum.Decimal())
 	case s.Base != nil:
 		return fmt.Sprintf("%s%% of %s", s.Percent, s.Base.Decimal())
 	case s.Minimum != nil:
@@ -106,13 +109,13 @@ func writePool(w io.Writer, terms explain.MonthlyTerms) {
 	t := newTable("STEP", "RESULT", "RULE")
 	t.row("quantity", number(p.Quantity.String()), "")
 	if p.RoundUpTo.Sign() > 0 {
-		t.row("rounded", number(p.Rounded.String()), "up to a multiple of "+p.RoundUpTo.String())
+		t.row("rounded", number(p.Rounded.String()), "up to a multiple of "+p.RoundUpTo.String()+statement.InMonths(p.RoundUpTo, p.MonthHours))
 	}
 	if p.Included.Sign() > 0 {
-		t.row("billable", number(p.Billable.String()), p.Included.String()+" included")
+		t.row("billable", number(p.Billable.String()), p.Included.String()+" included"+statement.InMonths(p.Included, p.MonthHours))
 	}
 	if len(p.Tiers.Steps) > 0 {
-		t.row("weighted", number(p.Weighted.String()), tiersText(p.Tiers))
+		t.row("weighted", number(p.Weighted.String()), tiersText(p.Tiers, p.MonthHours))
 	}
 	t.row("charges", amount(p.Charged), "")
 	t.row("cost", amount(p.Charged+p.Difference), fmt.Sprintf("%s × %s ÷ %s", p.Charged.Decimal(), p.Weighted, p.Quantity))
@@ -124,12 +127,12 @@ func writePool(w io.Writer, terms explain.MonthlyTerms) {
 }
 
 // tiersText returns text such as "Graduated: up to 10 × 1.000, then × 0.500".
-func tiersText(tiers contract.Tiers) string {
+func tiersText(tiers contract.Tiers, monthHours int64) string {
 	steps := make([]string, len(tiers.Steps))
 	for i, s := range tiers.Steps {
 		steps[i] = "then"
 		if s.UpTo != nil {
-			steps[i] = "up to " + s.UpTo.String()
+			steps[i] = "up to " + s.UpTo.String() + statement.InMonths(*s.UpTo, monthHours)
 		}
 		steps[i] += fmt.Sprintf(" × %d.%03d", s.FactorMilli/1000, s.FactorMilli%1000)
 	}

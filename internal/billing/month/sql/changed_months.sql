@@ -1,9 +1,9 @@
 -- The closed months whose amounts may have changed since the close of @last, other than by late charges: an adjustment
--- other than a manual credit concerns them, or idle cost or a cloud's delivery that the close lacked has arrived.
+-- other than a fee or a manual credit concerns them, or idle cost or a cloud's delivery that the close lacked has arrived.
 -- idle says whether that can change the idle shares. A month can be listed twice.
 SELECT period AS month, kind IN ('rerate', 'idle') AS idle
   FROM adjustments
- WHERE cluster_id = @cluster_id AND billing_period > @last AND period <= @last AND kind <> 'credit'
+ WHERE cluster_id = @cluster_id AND billing_period > @last AND period <= @last AND kind NOT IN ('fee', 'credit')
  UNION
 SELECT date_trunc('month', i.hour), true
   FROM billing_periods AS p

@@ -15,16 +15,32 @@ func (v View) Minimums(accounts []contract.Account, month bill.Month) ([]contrac
 	accounts = slices.Clone(accounts)
 	for i := range accounts {
 		a := &accounts[i]
-		if a.Minimum == nil {
-			continue
-		}
-		whole, err := a.Minimum.Micros()
-		if err != nil {
+		if err := v.prorateMinimums(a, month); err != nil {
 			return nil, fmt.Errorf("cannot accrue the minimum of BillingAccount %s: %w", a.Name, err)
 		}
-		begun := *a.Minimum
-		begun.Amount = decimal.FromMicros(int64(v.Begun(bill.Micros(whole), month)))
-		a.Minimum = &begun
 	}
 	return accounts, nil
+}
+
+// prorateMinimums replaces the account's minimum and surcharges with prorated copies.
+func (v View) prorateMinimums(a *contract.Account, month bill.Month) (err error) {
+	prorate := func(amount decimal.Decimal) (decimal.Decimal, error) {
+		whole, err := contract.Sum{Amount: amount}.Micros()
+		if err != nil {
+			return amount, err
+		}
+		return decimal.FromMicros(int64(v.Begun(bill.Micros(whole), month))), nil
+	}
+	a.Surcharges = slices.Clone(a.Surcharges)
+	for i, s := range a.Surcharges {
+		if a.Surcharges[i].Minimum, err = prorate(s.Minimum); err != nil {
+			return err
+		}
+	}
+	if a.Minimum == nil {
+		return nil
+	}
+	a.Minimum = new(*a.Minimum)
+	a.Minimum.Amount, err = prorate(a.Minimum.Amount)
+	return err
 }

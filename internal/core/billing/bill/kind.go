@@ -21,6 +21,7 @@ const (
 	KindShared     Kind = "shared"    // A share of a SharedCost.
 	KindShortfall  Kind = "shortfall" // The rest of an account's minimum.
 	KindPrepaid    Kind = "prepaid"   // What a prepaid credit pays.
+	KindFee        Kind = "fee"       // A one-time amount of an account, to which no contract applies.
 	KindCredit     Kind = "credit"    // A manual amount to which no contract applies.
 )
 
@@ -90,6 +91,10 @@ var kinds = []KindDefinition{
 		Reason: "Prepaid credit %s", Origin: otherOrigin("prepaid credit"), Category: AlwaysCredit, Income: Payment,
 	},
 	{
+		Kind: KindFee, Cause: Recorded, Title: "One-time fees", Name: "One-time fee", Subject: OfNothing,
+		Origin: otherOrigin("one-time fees"), Category: AlwaysPurchase, Income: Revenue,
+	},
+	{
 		Kind: KindCredit, Cause: Recorded, Title: "Credits", Name: "Credit", Subject: OfNothing,
 		Origin: Adjustments, Category: AlwaysCredit, Income: Revenue,
 	},
@@ -122,11 +127,12 @@ type Category int
 
 // The categories.
 const (
-	Priced        Category = iota + 1 // Usage or Purchase, with the quantities and prices of the charge.
-	Unpriced                          // Adjustment, or that of its meter if it corrects an earlier month.
-	AlwaysCredit                      // Credit.
-	AlwaysUsage                       // Usage of one unit.
-	UsageOrCredit                     // AlwaysUsage if the amount is positive, or else AlwaysCredit.
+	Priced         Category = iota + 1 // Usage or Purchase, with the quantities and prices of the charge.
+	Unpriced                           // Adjustment, or that of its meter if it corrects an earlier month.
+	AlwaysCredit                       // Credit.
+	AlwaysUsage                        // Usage of one unit.
+	AlwaysPurchase                     // A one-time Purchase of one unit.
+	UsageOrCredit                      // AlwaysUsage if the amount is positive, or else AlwaysCredit.
 )
 
 // An Income says how the margin report counts a line.
@@ -169,6 +175,13 @@ func (k Kind) Contractual() bool {
 
 // PerAccount reports whether a statement has the kind for its account as a whole.
 func (k Kind) PerAccount() bool { return k.Definition().Cause == AccountTerms }
+
+// AfterTerms reports whether the kind follows the last computed step, so that no term applies to it.
+func (k Kind) AfterTerms() bool { return k.Step() > KindPrepaid.Step() }
+
+// OfAccount is like PerAccount, but includes what was booked for an account and not for a
+// Subscription. uid is that of the line's Subscription, or empty.
+func (k Kind) OfAccount(uid string) bool { return k.PerAccount() || uid == "" && k.AfterTerms() }
 
 // Reason returns the reason that a close stores with a line of the kind.
 func (k Kind) Reason(source, termID string) string {

@@ -56,6 +56,7 @@ func TestReasons(t *testing.T) {
 	}
 	want := map[Kind]string{
 		"terms": "Monthly terms of storage/ssd", "idle": "Share of idle storage/ssd capacity", "discount": "Discount launch",
+		"surcharge": "Surcharge launch", "cloud": "Cloud costs of launch", "shared": "Share of launch",
 		"shortfall": "Shortfall to the monthly minimum", "prepaid": "Prepaid credit launch",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -1,7 +1,7 @@
 // Package contract holds the rules of monthly terms and BillingAccounts: which version of an
 // account a month has, which account a Subscription belongs to, which terms a re-rating replaces,
-// what a month's quantity weighs, which discount and minimum apply, and how prepaid credits are
-// drawn and what is left of them.
+// what a month's quantity weighs, which discounts, surcharges and minimum apply, and how prepaid
+// credits are drawn and what is left of them.
 // Its types decode the JSON of the API's specs.
 package contract
 
@@ -14,7 +14,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -31,12 +30,13 @@ type Account struct {
 	// does not pool the monthly terms of its namespaces. Records of earlier releases lack it.
 	CreatedLater bool `json:"createdLater,omitempty"`
 
-	Selector  Selector          `json:"namespaceSelector"`
-	BillTo    *statement.BillTo `json:"billTo,omitempty"`
-	Discounts []Discount        `json:"discounts,omitempty"`
-	Minimum   *Minimum          `json:"minimum,omitempty"`
-	Credits   []Credit          `json:"credits,omitempty"`
-	Budget    *Budget           `json:"budget,omitempty"`
+	Selector   Selector          `json:"namespaceSelector"`
+	BillTo     *statement.BillTo `json:"billTo,omitempty"`
+	Discounts  []Discount        `json:"discounts,omitempty"`
+	Surcharges []Surcharge       `json:"surcharges,omitempty"`
+	Minimum    *Minimum          `json:"minimum,omitempty"`
+	Credits    []Credit          `json:"credits,omitempty"`
+	Budget     *Budget           `json:"budget,omitempty"`
 }
 
 // Months is a range of months that includes both ends. A zero end is open.
@@ -56,21 +56,13 @@ func (m Months) EndsBefore(month bill.Month) bool { return m.last() < month }
 // last returns the last month, or one after all others if the range has no end.
 func (m Months) last() bill.Month { return cmp.Or(m.Until, math.MaxInt32) }
 
-// Meters limit a discount or a credit. Without any, it applies to all amounts, including
-// those that have no meter.
-type Meters []meter.Name
-
-func (ms Meters) cover(source meter.Name) bool {
-	return len(ms) == 0 || slices.Contains(ms, source.Meter())
-}
-
 // A Discount reduces amounts by a percentage.
 type Discount struct {
 	Months
+	Limits
 
 	ID      string          `json:"id"`
 	Percent decimal.Decimal `json:"percent"`
-	Meters  Meters          `json:"meters,omitempty"`
 }
 
 // A Sum is an amount of money in currency units.
@@ -98,9 +90,10 @@ func (a *Account) During(month bill.Month) Account {
 	in := *a
 	in.Budget = nil
 	in.Discounts = slices.DeleteFunc(slices.Clone(a.Discounts), func(d Discount) bool { return !d.Contains(month) })
+	in.Surcharges = slices.DeleteFunc(slices.Clone(a.Surcharges), func(s Surcharge) bool { return !s.Contains(month) })
 	in.Credits = slices.DeleteFunc(slices.Clone(a.Credits), func(c Credit) bool { return !c.Contains(month) })
 	slices.SortFunc(in.Credits, func(x, y Credit) int {
-		return cmp.Or(cmp.Compare(x.last(), y.last()), cmp.Compare(x.ID, y.ID))
+		return cmp.Or(cmp.Compare(x.expiry(month), y.expiry(month)), cmp.Compare(x.ID, y.ID))
 	})
 	if a.Minimum != nil && !a.Minimum.Contains(month) {
 		in.Minimum = nil
@@ -108,17 +101,22 @@ func (a *Account) During(month bill.Month) Account {
 	return in
 }
 
-// Discount returns the largest discount for a source, the one with the lower id on a tie,
+// Discount returns the largest discount for an item, the one with the lower id on a tie,
 // or nil. It ignores months; see [Account.During].
-func (a *Account) Discount(source meter.Name) *Discount {
+func (a *Account) Discount(item Item) *Discount {
 	var best *Discount
 	for i := range a.Discounts {
 		d := &a.Discounts[i]
-		if d.Meters.cover(source) && (best == nil || cmp.Or(d.Percent.Cmp(best.Percent), cmp.Compare(best.ID, d.ID)) > 0) {
+		if d.Cover(item) && (best == nil || cmp.Or(d.Percent.Cmp(best.Percent), cmp.Compare(best.ID, d.ID)) > 0) {
 			best = d
 		}
 	}
 	return best
+}
+
+// HasTerms reports whether the account has a discount, a surcharge, a minimum or a credit.
+func (a *Account) HasTerms() bool {
+	return len(a.Discounts)+len(a.Surcharges)+len(a.Credits) > 0 || a.Minimum != nil
 }
 
 // ExistedAtEndOf reports whether the account existed when a month ended.

@@ -42,15 +42,16 @@ func TestWeigh(t *testing.T) {
 }
 
 func TestDraw(t *testing.T) {
-	owed := map[meter.Name]money.Micros{"cpu": 60, "gpu": 40}
+	owed := map[Item]money.Micros{{Source: "cpu"}: 60, {Source: "gpu"}: 40}
+	onlyCPU := Limits{Meters: []meter.Name{"cpu"}}
 	for name, tc := range map[string]struct {
 		credits []Credit
 		total   money.Micros
 		want    []money.Micros
 	}{
 		"InOrder":          {[]Credit{{Available: 70}, {Available: 70}}, 100, []money.Micros{70, 30}},
-		"OnlyItsMeters":    {[]Credit{{Available: 1000, Meters: Meters{"cpu"}}}, 100, []money.Micros{60}},
-		"LeavesRoom":       {[]Credit{{Available: 50}, {Available: 70, Meters: Meters{"cpu"}}}, 100, []money.Micros{50, 50}},
+		"OnlyItsMeters":    {[]Credit{{Available: 1000, Limits: onlyCPU}}, 100, []money.Micros{60}},
+		"LeavesRoom":       {[]Credit{{Available: 50}, {Available: 70, Limits: onlyCPU}}, 100, []money.Micros{50, 50}},
 		"NotBelowZero":     {[]Credit{{Available: 1000}}, 80, []money.Micros{80}},
 		"NegativeSubtotal": {[]Credit{{Available: 1000}}, -5, []money.Micros{0}},
 	} {
@@ -66,7 +67,7 @@ func TestDuring(t *testing.T) {
 			{"id": "disk", "percent": "20", "meters": ["storage"], "from": "2027-02", "until": "2027-02"}],
 		"credits": [{"id": "a"}, {"id": "c", "until": "2027-03"}, {"id": "b", "until": "2027-03"}, {"id": "future", "from": "2027-03"}]}`)
 	a = a.During(bill.MonthNamed("2027-02"))
-	got := []string{a.Discount("storage/ssd").ID, a.Discount("").ID}
+	got := []string{a.Discount(Item{Source: "storage/ssd"}).ID, a.Discount(Item{}).ID}
 	for _, c := range a.Credits {
 		got = append(got, c.ID)
 	}

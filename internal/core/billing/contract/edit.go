@@ -66,25 +66,39 @@ func (s Standing) CheckCredits(next Version) error {
 		return nil
 	}
 	for _, c := range s.History.Newest().Credits {
-		granted, err := c.Micros()
-		if err != nil {
-			return err
-		}
-		kept, err := next.Grant(c)
-		if err != nil {
-			return err
-		}
-		if kept >= granted {
-			continue
-		}
-		if drawn := s.Drawn[c.Key(next.UID)]; kept < drawn {
-			return belowDrawn(next.Credits, c, min(drawn, granted))
-		}
-		if err := s.checkRename(next, c); err != nil {
+		if err := s.checkCredit(next, c); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// checkCredit checks what an edit makes of the credit c. What is drawn does not limit a recurring
+// credit, because each month keeps the amount that it had.
+func (s Standing) checkCredit(next Version, c Credit) error {
+	granted, err := c.Micros()
+	if err != nil {
+		return err
+	}
+	kept, err := next.Grant(c)
+	if err != nil {
+		return err
+	}
+	drawn := s.Drawn[c.Key(next.UID)]
+	i := indexOf(next.Credits, c.ID)
+	stays := i >= 0 && next.Credits[i].Currency == c.Currency
+	recurs := stays && next.Credits[i].Recurring
+	if c.Recurring && stays && !recurs && kept < drawn {
+		return fmt.Errorf("spec.credits[%d].recurring cannot be turned off: the %s %s that all months have drawn would exceed the amount; "+
+			"end the credit with until, and add one with a new id", i, bill.Micros(drawn).Decimal(), c.Currency)
+	}
+	if kept >= granted {
+		return nil
+	}
+	if kept < drawn && !c.Recurring && !recurs {
+		return belowDrawn(next.Credits, c, min(drawn, granted))
+	}
+	return s.checkRename(next, c)
 }
 
 // Replacement returns the id of a current credit that was added after the one with a key, and
@@ -133,7 +147,8 @@ func belowDrawn(credits []Credit, c Credit, drawn money.Micros) error {
 }
 
 // checkRename refuses a new credit in the place of a reduced one that an ended month keeps,
-// because both would pay. One whose months follow those of the reduced credit is no rename.
+// because both would pay. One whose months follow those of the reduced credit is no rename. A
+// recurring credit has no remainder, so both pay only if the ended month gets the new one too.
 func (s Standing) checkRename(next Version, reduced Credit) error {
 	added := slices.IndexFunc(next.Credits, func(c Credit) bool {
 		return indexOf(s.History.Newest().Credits, c.ID) < 0 && c.Currency == reduced.Currency && !reduced.EndsBefore(c.From)
@@ -153,7 +168,8 @@ func (s Standing) checkRename(next Version, reduced Credit) error {
 		if err != nil {
 			return err
 		}
-		if kept > remaining {
+		both := !reduced.Recurring || indexOf(during.Credits, next.Credits[added].ID) >= 0
+		if kept > remaining && both {
 			return fmt.Errorf("spec.credits[%d]: credit %s cannot replace credit %s, which still pays for %s, because both would be drawn; "+
 				"wait until that month is closed, or apply the edit to it with the annotation applies-from: %[4]q",
 				added, next.Credits[added].ID, reduced.ID, month.String())

@@ -39,6 +39,7 @@ func (h History) In(month bill.Month) Account {
 	}
 	in.Selector = h[0].Selector
 	in.Discounts = nil
+	in.Surcharges = nil
 	in.Minimum = nil
 	in.Credits = nil
 	for i := range h {
@@ -158,6 +159,7 @@ type edit struct {
 
 func (a *Account) apply(e edit) {
 	a.Discounts = edited(e, a.Discounts, e.before.Discounts, e.after.Discounts)
+	a.Surcharges = edited(e, a.Surcharges, e.before.Surcharges, e.after.Surcharges)
 	a.Credits = edited(e, a.Credits, e.before.Credits, e.after.Credits)
 	if e.whole && !reflect.DeepEqual(e.before.Selector, e.after.Selector) {
 		a.Selector = e.after.Selector
@@ -175,14 +177,15 @@ func (a *Account) apply(e edit) {
 // names reports whether the range is dated, and begins no later than a month.
 func (m Months) names(month bill.Month) bool { return !m.From.IsZero() && m.From <= month }
 
-// A term is a Discount or a Credit.
+// A term is a Discount, a Surcharge or a Credit.
 type term interface {
 	id() string
 	names(month bill.Month) bool
 }
 
-func (d Discount) id() string { return d.ID }
-func (c Credit) id() string   { return c.ID }
+func (d Discount) id() string  { return d.ID }
+func (s Surcharge) id() string { return s.ID }
+func (c Credit) id() string    { return c.ID }
 
 func indexOf[T term](terms []T, id string) int {
 	return slices.IndexFunc(terms, func(t T) bool { return t.id() == id })
@@ -214,20 +217,24 @@ func edited[T term](e edit, has, before, after []T) []T {
 
 // accountTerms are the fields of an account that a month keeps.
 type accountTerms struct {
-	Selector  Selector
-	Discounts []Discount
-	Minimum   *Minimum
-	Credits   []Credit
+	Selector   Selector
+	Discounts  []Discount
+	Surcharges []Surcharge
+	Minimum    *Minimum
+	Credits    []Credit
 }
 
 // terms returns a copy in which equal terms are deeply equal.
 func (a *Account) terms() accountTerms {
-	return accountTerms{Selector: a.Selector, Discounts: sortedByID(a.Discounts), Minimum: a.Minimum, Credits: sortedByID(a.Credits)}
+	return accountTerms{
+		Selector: a.Selector, Discounts: sortedByID(a.Discounts), Surcharges: sortedByID(a.Surcharges), Minimum: a.Minimum, Credits: sortedByID(a.Credits),
+	}
 }
 
 func (a *Account) setTerms(from *Account) {
 	a.Selector = from.Selector
 	a.Discounts = from.Discounts
+	a.Surcharges = from.Surcharges
 	a.Minimum = from.Minimum
 	a.Credits = from.Credits
 }
@@ -238,6 +245,9 @@ func (a *Account) undated(month bill.Month) accountTerms {
 	t := during.terms()
 	for i := range t.Discounts {
 		t.Discounts[i].Months = Months{}
+	}
+	for i := range t.Surcharges {
+		t.Surcharges[i].Months = Months{}
 	}
 	for i := range t.Credits {
 		t.Credits[i].Months = Months{}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // A Record holds the inputs of a month's contracts that can change later. A close stores its
@@ -18,6 +19,9 @@ type Record struct {
 	// Members maps Subscription uids to account uids, or to "" for those without an account.
 	Members map[string]string `json:"members"`
 
+	// Offerings has the NAMESPACE/NAME of each member's Offering, if any account's terms name one.
+	Offerings map[string]string `json:"offerings,omitempty"`
+
 	// Namespaces identify those of the Subscriptions that share monthly terms without an account.
 	Namespaces map[string]string `json:"namespaces,omitempty"`
 
@@ -30,6 +34,11 @@ type Record struct {
 
 // First returns the uid of the first Subscription in the line of successors that uid belongs to.
 func (r Record) First(uid string) string { return cmp.Or(r.Successors[uid], uid) }
+
+// Item returns what an amount of a Subscription, or of an account if uid is empty, pays for.
+func (r Record) Item(uid string, source meter.Name) Item {
+	return Item{Source: source, Offering: r.Offerings[uid]}
+}
 
 // CreatedLater returns the uids of the accounts that did not exist in the month.
 func (r Record) CreatedLater() map[string]bool {
@@ -98,13 +107,16 @@ func newMembership(month bill.Month, record Record, parties *Parties) *Membershi
 	if record.Members == nil {
 		record.Members = map[string]string{}
 	}
+	if record.Offerings == nil && slices.ContainsFunc(record.Accounts, func(a Account) bool { return a.anyLimits(Limits.namesOfferings) }) {
+		record.Offerings = map[string]string{}
+	}
 	return &Membership{
 		month: month, record: record, parties: parties, index: NewIndex(record.Accounts),
 		conflicts: map[string][]*Account{}, labelledLater: map[string]bool{}, createdLater: record.CreatedLater(),
 	}
 }
 
-// Record returns the month's accounts and members. It shares Members with m, so that the
+// Record returns the month's accounts and members. It shares their maps with m, so that the
 // record of a close also has the Subscriptions that were addressed after the settlement.
 // The caller must not change it.
 func (m *Membership) Record() Record { return m.record }
@@ -130,6 +142,9 @@ func (m *Membership) AccountOf(uid string) string {
 		m.conflicts[uid] = found
 	}
 	m.record.Members[uid] = account
+	if m.record.Offerings != nil {
+		m.record.Offerings[uid] = p.offering
+	}
 	return account
 }
 
@@ -154,13 +169,13 @@ func (m *Membership) Members(accountUID string) (uids []string) {
 	return uids
 }
 
-// UnderContract returns the Subscriptions whose account has a discount, a minimum or a credit.
+// UnderContract returns the Subscriptions whose account has terms.
 // If selected is not nil, it considers only those.
 func (m *Membership) UnderContract(selected bill.Selection) []string {
 	hasTerms := map[string]bool{}
 	for i := range m.record.Accounts {
 		a := &m.record.Accounts[i]
-		if len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0 {
+		if a.HasTerms() {
 			hasTerms[a.UID] = true
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 // A Minimum is the least that a month costs after discounts.
@@ -13,16 +14,17 @@ type Minimum struct {
 	Sum
 }
 
-// OwesMinimum reports whether the minimum is due for a month in which the account has no charges.
-func (a *Account) OwesMinimum(month bill.Month) bool {
-	return a.Minimum != nil && a.Minimum.Contains(month) && a.ExistedAtEndOf(month)
+// HasMinimum reports whether the account, or one of its surcharges, has a minimum for a month.
+func (a *Account) HasMinimum(month bill.Month) bool {
+	return a.Minimum != nil && a.Minimum.Contains(month) ||
+		slices.ContainsFunc(a.Surcharges, func(s Surcharge) bool { return s.HasMinimum() && s.Contains(month) })
 }
 
 // MinimumMonths returns the months from first to before end, oldest first, in which an account
-// owes its minimum even without charges. A zero first sets no limit.
+// owes a minimum even without charges. A zero first sets no limit.
 func MinimumMonths(accounts []History, first, end bill.Month) (months []bill.Month) {
 	for _, h := range accounts {
-		if !slices.ContainsFunc(h, func(v Version) bool { return v.Minimum != nil }) {
+		if !slices.ContainsFunc(h, func(v Version) bool { return v.Minimum != nil || len(v.Surcharges) > 0 }) {
 			continue
 		}
 		for month := max(first, bill.MonthOf(h.createdAt())); month < end; month = month.Next() {
@@ -30,7 +32,7 @@ func MinimumMonths(accounts []History, first, end bill.Month) (months []bill.Mon
 			if !in.ExistedAtEndOf(month) {
 				break
 			}
-			if in.OwesMinimum(month) {
+			if in.HasMinimum(month) {
 				months = append(months, month)
 			}
 		}
@@ -39,11 +41,16 @@ func MinimumMonths(accounts []History, first, end bill.Month) (months []bill.Mon
 	return slices.Compact(months)
 }
 
-// WithoutMinimums returns a copy of the accounts that has no minimums.
+// WithoutMinimums returns a copy of the accounts that has no minimums, not even of surcharges.
 func WithoutMinimums(accounts []Account) []Account {
 	accounts = slices.Clone(accounts)
 	for i := range accounts {
-		accounts[i].Minimum = nil
+		a := &accounts[i]
+		a.Minimum = nil
+		a.Surcharges = slices.Clone(a.Surcharges)
+		for j := range a.Surcharges {
+			a.Surcharges[j].Minimum = decimal.Decimal{}
+		}
 	}
 	return accounts
 }

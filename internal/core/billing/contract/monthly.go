@@ -3,7 +3,9 @@ package contract
 import (
 	"math/big"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -11,6 +13,7 @@ import (
 // Monthly are the terms that apply to a month's quantity of one source.
 type Monthly struct {
 	Scope     string          `json:"scope,omitempty"`
+	Per       string          `json:"per,omitempty"`
 	RoundUpTo decimal.Decimal `json:"roundUpTo"` // Zero does not round.
 	Included  decimal.Decimal `json:"included"`
 	Tiers     Tiers           `json:"tiers"`
@@ -18,6 +21,27 @@ type Monthly struct {
 
 // PerAccount reports whether the quantities of an account's Subscriptions are added up.
 func (m *Monthly) PerAccount() bool { return m.Scope == "Account" }
+
+// PerMonth reports whether the quantities are unit-months.
+func (m *Monthly) PerMonth() bool { return m.Per == "Month" }
+
+// In returns the terms with the quantities that they have in a month, in the meter's unit. hours
+// is the factor that was applied, or zero.
+func (m *Monthly) In(month bill.Month) (_ *Monthly, hours int64) {
+	if !m.PerMonth() {
+		return m, 0
+	}
+	hours = int64(month.End().Sub(month.Start()) / hour.Length)
+	factor := decimal.FromInt(hours)
+	in := &Monthly{Scope: m.Scope, RoundUpTo: m.RoundUpTo.Mul(factor), Included: m.Included.Mul(factor), Tiers: Tiers{Mode: m.Tiers.Mode}}
+	for _, s := range m.Tiers.Steps {
+		if s.UpTo != nil {
+			s.UpTo = new(s.UpTo.Mul(factor))
+		}
+		in.Tiers.Steps = append(in.Tiers.Steps, s)
+	}
+	return in, hours
+}
 
 // Tiers weight a quantity. Without steps, its weight is 1.
 type Tiers struct {
@@ -39,7 +63,7 @@ type Weighing struct {
 	Weighted decimal.Decimal `json:"weighted"` // After the tiers.
 }
 
-// Weigh applies the terms to a quantity that is not negative.
+// Weigh applies the terms to a quantity that is not negative. It ignores Per; see [Monthly.In].
 func (m *Monthly) Weigh(quantity decimal.Decimal) Weighing {
 	w := Weighing{Quantity: quantity, Rounded: quantity}
 	if m.RoundUpTo.Sign() > 0 {

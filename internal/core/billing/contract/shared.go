@@ -15,9 +15,10 @@ type Commitment string
 
 // The commitments, worded for messages.
 const (
-	MinimumCommitment Commitment = "a minimum"
-	CreditCommitment  Commitment = "a credit"
-	PooledCommitment  Commitment = "a pooled allowance"
+	MinimumCommitment   Commitment = "a minimum"
+	SurchargeCommitment Commitment = "a surcharge with a minimum"
+	CreditCommitment    Commitment = "a credit"
+	PooledCommitment    Commitment = "a pooled allowance"
 )
 
 // A Holding says that a cluster applies a commitment to the account of a name.
@@ -28,7 +29,7 @@ type Holding struct {
 	Commitment       Commitment
 }
 
-// Holdings returns the account's minimum and credits in a cluster, and a pooled allowance for each
+// Holdings returns the account's minimums and credits in a cluster, and a pooled allowance for each
 // range of months in pooled.
 func (a *Account) Holdings(cluster string, pooled []Months) []Holding {
 	var all []Holding
@@ -41,6 +42,11 @@ func (a *Account) Holdings(cluster string, pooled []Months) []Holding {
 	}
 	if a.Minimum != nil {
 		add(MinimumCommitment, a.Minimum.Months)
+	}
+	for _, s := range a.Surcharges {
+		if s.HasMinimum() {
+			add(SurchargeCommitment, s.Months)
+		}
 	}
 	for _, c := range a.Credits {
 		add(CreditCommitment, c.Months)

@@ -103,6 +103,8 @@ func (d *Dataset) Adjustment(a *Adjustment) Row {
 	switch a.Kind.Definition().Category {
 	case bill.AlwaysUsage:
 		r.setUsage(a)
+	case bill.AlwaysPurchase:
+		r.setUnit(a, "Purchase")
 	case bill.AlwaysCredit:
 		r[fieldCategory] = "Credit"
 	case bill.UsageOrCredit:
@@ -121,14 +123,18 @@ func (d *Dataset) Adjustment(a *Adjustment) Row {
 	return r
 }
 
-// setUsage makes an adjustment a Usage row. That needs a price, so the amount is that of one
-// unit. Nothing is consumed.
+// setUsage makes an adjustment a Usage row. Nothing is consumed.
 func (r *Row) setUsage(a *Adjustment) {
-	kind := string(a.Kind)
-	r[fieldCategory] = "Usage"
-	r[fieldSkuMeter] = cmp.Or(string(a.Meter.Meter()), kind)
+	r.setUnit(a, "Usage")
 	r[fieldConsumedQuantity] = formatFixed(new(big.Int), quantityScale)
 	r[fieldConsumedUnit] = "Units"
+}
+
+// setUnit gives an adjustment a category that needs a price, so the amount is that of one unit.
+func (r *Row) setUnit(a *Adjustment, category string) {
+	kind := string(a.Kind)
+	r[fieldCategory] = category
+	r[fieldSkuMeter] = cmp.Or(string(a.Meter.Meter()), kind)
 	quantity := new(big.Int).Mul(oneUnit, big.NewInt(int64(cmp.Compare(a.Amount, 0))))
 	r.setPrices(strings.TrimSuffix(kind+"/"+string(a.Meter), "/"), quantity, "Units", magnitude(a.Amount), magnitude(a.Amount+a.reduction))
 }

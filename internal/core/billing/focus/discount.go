@@ -43,7 +43,7 @@ func (e *Entries) ApplyDiscounts(term func(*Entry) *contract.Discount) {
 		}
 	}
 	for i := range e.Adjustments {
-		if a := &e.Adjustments[i]; a.Account != nil && a.Kind != bill.KindCredit {
+		if a := &e.Adjustments[i]; a.Account != nil && a.Kind.Step() <= bill.KindDiscount.Step() {
 			groupOf(months, a.discountKey(), term(&a.Entry)).add(&a.Entry, a)
 			groupOf(bookings, bookingKey{a.discountKey(), a.ID}, term(&a.Entry)).add(&a.Entry, a)
 		}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
-	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
 )
 
@@ -22,7 +21,7 @@ func (s *settling) applyDiscounts() (due []Line, _ error) {
 		var keys []key
 		reduced := map[key][]Line{}
 		for _, l := range s.contractResult.Owed[a.UID] {
-			k := key{discount: a.Discount(l.Meter), currency: l.Currency}
+			k := key{discount: a.Discount(s.contract.Item(l.UID, l.Meter)), currency: l.Currency}
 			if k.discount == nil {
 				continue
 			}
@@ -31,9 +30,13 @@ func (s *settling) applyDiscounts() (due []Line, _ error) {
 			}
 			reduced[k] = append(reduced[k], l)
 		}
+		order := byMeterName
+		if a.SplitsMeters() {
+			order = func(x, y Line) int { return s.contract.Item(x.UID, x.Meter).Compare(s.contract.Item(y.UID, y.Meter)) }
+		}
 		for _, k := range keys {
 			factor := new(big.Rat).Quo(k.discount.Percent.Rat(), big.NewRat(-100, 1))
-			lines, err := apportion(reduced[k], Line{Kind: bill.KindDiscount, AccountUID: a.UID, TermID: k.discount.ID}, factor)
+			lines, err := apportion(reduced[k], Line{Kind: bill.KindDiscount, AccountUID: a.UID, TermID: k.discount.ID}, factor, order)
 			if err != nil {
 				return nil, err
 			}
@@ -48,7 +51,7 @@ func (s *settling) addShortfalls() (due []Line, _ error) {
 	for i := range s.contract.Accounts {
 		a := &s.contract.Accounts[i]
 		owed := s.contractResult.Owed[a.UID]
-		if !minimumApplies(a, s.month, owed) {
+		if a.Minimum == nil || !minimumsApply(a, s.month, owed) {
 			continue
 		}
 		least, err := a.Minimum.Micros()
@@ -66,13 +69,10 @@ func (s *settling) addShortfalls() (due []Line, _ error) {
 	return due, nil
 }
 
-// minimumApplies reports whether the account has a minimum and either existed at the end of the
-// month or has charges in it. A closing fee in a month after the account's deletion does not count.
-func minimumApplies(a *contract.Account, month bill.Month, owed []Line) bool {
-	if a.Minimum == nil {
-		return false
-	}
-	if a.OwesMinimum(month) {
+// minimumsApply reports whether the account either existed at the end of the month or has charges
+// in it. A closing fee in a month after the account's deletion does not count.
+func minimumsApply(a *contract.Account, month bill.Month, owed []Line) bool {
+	if a.ExistedAtEndOf(month) {
 		return true
 	}
 	deletedBefore := !a.DeletedAt.IsZero() && !a.DeletedAt.After(month.Start())
@@ -82,7 +82,7 @@ func minimumApplies(a *contract.Account, month bill.Month, owed []Line) bool {
 // drawCredits returns what prepaid credits pay, and records what was available of each.
 func (s *settling) drawCredits() (due []Line, _ error) {
 	booked := Draws(s.contract.Booked)
-	accounts := slices.Clone(s.contract.Accounts)
+	accounts := s.contractResult.Record.Accounts
 	for i := range accounts {
 		a := &accounts[i]
 		if err := s.allowCredits(a, booked); err != nil {
@@ -94,7 +94,6 @@ func (s *settling) drawCredits() (due []Line, _ error) {
 		}
 		due = append(due, lines...)
 	}
-	s.contractResult.Record.Accounts = accounts
 	for key, amount := range booked {
 		s.drawn[key] -= amount
 	}
@@ -133,14 +132,14 @@ func (s *settling) draw(a *contract.Account) (due []Line, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		byMeter := map[meter.Name]money.Micros{}
+		byItem := map[contract.Item]money.Micros{}
 		for _, l := range owed {
 			if l.Currency == currency {
-				byMeter[l.Meter.Meter()] += l.Amount
+				byItem[s.contract.Item(l.UID, l.Meter)] += l.Amount
 			}
 		}
 		credits := byCurrency[currency]
-		for i, amount := range contract.Draw(credits, byMeter, total) {
+		for i, amount := range contract.Draw(credits, byItem, total) {
 			if amount != 0 {
 				due = append(due, Line{Kind: bill.KindPrepaid, Period: s.month, Currency: currency, Amount: -amount, AccountUID: a.UID, TermID: credits[i].ID})
 			}
@@ -171,6 +170,17 @@ func Draws(lines []Line) contract.Balances {
 		}
 	}
 	return drawn
+}
+
+// DrawsFor is like Draws, for the lines of one month.
+func DrawsFor(month bill.Month, lines []Line) contract.Balances {
+	var own []Line
+	for _, l := range lines {
+		if l.Kind == bill.KindPrepaid && l.Period == month {
+			own = append(own, l)
+		}
+	}
+	return Draws(own)
 }
 
 // LimitDraws returns the lines that a re-rating of a closed month books, with each new draw

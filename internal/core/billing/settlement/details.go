@@ -28,7 +28,7 @@ type Explanation struct {
 	accounts map[string]*contract.Account
 	pools    map[stepKey]*Pool
 	due      map[stepKey]money.Micros
-	bases    map[stepKey]money.Micros // What a discount reduces, or a shortfall adds to.
+	bases    map[stepKey]money.Micros // What a discount or a surcharge is a percentage of, or a shortfall adds to.
 }
 
 // Explain indexes the result.
@@ -55,13 +55,23 @@ func (r ContractResult) Explain() Explanation {
 			if l.Kind.Step() < bill.KindShortfall.Step() {
 				e.bases[stepKey{kind: bill.KindShortfall, payer: a.UID, currency: l.Currency}] += l.Amount
 			}
-			d := a.Discount(l.Meter)
+			d := a.Discount(r.Record.Item(l.UID, l.Meter))
 			if d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
 				e.bases[stepKey{kind: bill.KindDiscount, payer: a.UID, termID: d.ID, currency: l.Currency}] += l.Amount
 			}
 		}
+		e.addSurcharged(r, a)
 	}
 	return e
+}
+
+func (e Explanation) addSurcharged(r ContractResult, a *contract.Account) {
+	for i := range a.Surcharges {
+		term := &a.Surcharges[i]
+		for _, l := range Surcharged(r.Record, term, r.Owed[a.UID]) {
+			e.bases[stepKey{kind: bill.KindSurcharge, payer: a.UID, termID: term.ID, currency: l.Currency}] += l.Amount
+		}
+	}
 }
 
 // Details explains a contract line of the month on the statement s. shown reports whether the
@@ -76,6 +86,7 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 	d.Earlier = bill.Micros(e.due[key]) - l.Exact - d.OtherLines
 	account := cmp.Or(e.accounts[s.AccountUID], &contract.Account{})
 	discount := slices.IndexFunc(account.Discounts, func(d contract.Discount) bool { return d.ID == l.TermID })
+	surcharge := slices.IndexFunc(account.Surcharges, func(s contract.Surcharge) bool { return s.ID == l.TermID })
 	switch pool := e.pools[key]; {
 	case pool != nil && (len(pool.UIDs) == 1 || shown(pool)):
 		d.Terms = pool.details()
@@ -84,7 +95,18 @@ func (e Explanation) Details(s *statement.Statement, l *statement.Line, shown fu
 	case l.Kind == bill.KindDiscount && discount >= 0:
 		d.Percent = account.Discounts[discount].Percent
 		d.Meters = account.Discounts[discount].Meters
+		d.Offerings = account.Discounts[discount].Offerings
 		d.Base = bill.Micros(e.bases[key])
+	case l.Kind == bill.KindSurcharge && surcharge >= 0:
+		term := &account.Surcharges[surcharge]
+		d.DisplayName = term.DisplayName
+		d.Percent = term.Percent
+		d.Meters = term.Meters
+		d.Offerings = term.Offerings
+		d.Base = bill.Micros(e.bases[key])
+		if share, err := term.Of(e.bases[key]); err == nil && share < e.due[key] {
+			d.Minimum = bill.Micros(e.due[key])
+		}
 	case l.Kind == bill.KindShortfall && account.Minimum != nil:
 		minimum, _ := account.Minimum.Micros() // Settle has checked it.
 		d.Minimum = bill.Micros(minimum)
@@ -109,7 +131,7 @@ func otherLines(s *statement.Statement, l *statement.Line) (sum bill.Micros) {
 }
 
 func (p *Pool) details() *statement.MonthlyTerms {
-	t := &statement.MonthlyTerms{Quantity: p.Quantity, Charged: bill.Micros(p.Charged), Included: p.Terms.Included, Payable: p.Weighted}
+	t := &statement.MonthlyTerms{Quantity: p.Quantity, Charged: bill.Micros(p.Charged), Included: p.Terms.Included, Payable: p.Weighted, MonthHours: p.MonthHours}
 	due := new(big.Rat).Quo(p.Weighted.Mul(decimal.FromInt(int64(p.Charged))).Rat(), p.Quantity.Rat())
 	if micros, err := money.Floor(due); err == nil {
 		t.Due = bill.Micros(micros)

@@ -16,7 +16,7 @@ import (
 // A Line is an exact amount that a Subscription or an account is billed.
 type Line struct {
 	Kind         bill.Kind
-	UID          string // Empty for a shortfall or a prepaid credit.
+	UID          string // Empty for an amount of a whole account.
 	VersionID    int64
 	Period       bill.Month // The month concerned.
 	Meter        meter.Name // Empty for a credit or correction.
@@ -103,11 +103,13 @@ func compareLines(a, b Line) int {
 		cmp.Compare(a.AccountUID, b.AccountUID), cmp.Compare(a.TermID, b.TermID))
 }
 
+func byMeterName(a, b Line) int { return cmp.Compare(a.Meter.Meter(), b.Meter.Meter()) }
+
 // apportion returns factor times the amount of each Subscription and source in lines, which
 // have one month and currency, with the kind and term of like. It rounds running totals down,
-// meter by meter, so neither the sum nor a meter's part depends on how Subscriptions split the
-// amount. It overwrites lines.
-func apportion(lines []Line, like Line, factor *big.Rat) ([]Line, error) {
+// group by group in the given order, so neither the sum nor a group's part depends on how
+// Subscriptions split the amount. It overwrites lines.
+func apportion(lines []Line, like Line, factor *big.Rat, order func(a, b Line) int) ([]Line, error) {
 	for i, l := range lines {
 		lines[i] = Line{
 			Kind: like.Kind, AccountUID: like.AccountUID, TermID: like.TermID,
@@ -118,7 +120,7 @@ func apportion(lines []Line, like Line, factor *big.Rat) ([]Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(parts, func(a, b Line) int { return cmp.Compare(a.Meter.Meter(), b.Meter.Meter()) })
+	slices.SortStableFunc(parts, order)
 	var (
 		total, scaled big.Int
 		before        money.Micros

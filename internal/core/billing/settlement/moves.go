@@ -29,15 +29,15 @@ type Effect struct {
 	Billed, Unmoved money.Micros
 }
 
-// CostlyMoves returns the moves of a month that change a shortfall, a prepaid credit, a discount
-// or a pooled allowance, or that leave an account with a shortfall. settled must be the result of settling m last. The only error is
-// [money.ErrOverflow].
+// CostlyMoves returns the moves of a month that change a shortfall, a prepaid credit, a discount,
+// a surcharge or a pooled allowance, or that leave an account with a shortfall. settled must be the
+// result of settling m last. The only error is [money.ErrOverflow].
 func CostlyMoves(m Month, settled Result, moves []contract.Move) (costly []CostlyMove, _ error) {
 	if len(moves) == 0 {
 		return nil, nil
 	}
 	billed := settled.Contracts[len(settled.Contracts)-1]
-	c := Contract{Record: billed.Record, Terms: m.Contract.Terms, Base: slices.Clone(m.Contract.Base)}
+	c := Contract{Record: billed.Record, Terms: m.Contract.Terms, Base: slices.Clone(m.Contract.Base), Currency: m.Contract.Currency}
 	for _, l := range settled.Lines {
 		if l.Kind == bill.KindIdle && l.Period == m.Month && l.Unbooked() {
 			c.Base = append(c.Base, l)
@@ -88,7 +88,7 @@ func effects(move contract.Move, billed, unmoved ContractResult) []Effect {
 	var all []Effect
 	effectOf := func(l Line) *Effect {
 		e := Effect{Kind: l.Kind, Currency: l.Currency}
-		if l.UID == "" {
+		if l.UID == "" && l.Kind != bill.KindSurcharge { // Like a discount, an equal surcharge moves with the charges.
 			e.AccountUID = l.AccountUID
 		}
 		i := slices.IndexFunc(all, func(x Effect) bool {

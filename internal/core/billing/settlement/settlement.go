@@ -31,6 +31,10 @@ type Contract struct {
 
 	Selected bill.Selection // The Subscriptions that Booked covers. It limits the cloud costs and shares.
 
+	// Currency is that of a surcharge's minimum if neither the term nor the account's charges
+	// decide it. Without it, such a minimum is in [bill.UnknownCurrency], which blocks a close.
+	Currency string
+
 	// Credits says what other months have drawn. If nil, the credits' Available amounts apply, as
 	// when a close is verified.
 	Credits *OtherDraws
@@ -51,7 +55,7 @@ type Result struct {
 
 // A ContractResult is the settlement of a Contract.
 type ContractResult struct {
-	Record contract.Record // With what was available of each credit.
+	Record contract.Record // With what was available of each credit, and the currency of each minimum.
 	Due    []Line          // Including what is booked already.
 	Pools  []Pool
 	Owed   map[string][]Line // By account uid: its part of the Base and of every step.

@@ -3,14 +3,15 @@ package settlement
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 )
 
 // steps are the computed steps of a month, in order. Each returns the lines that it adds to the
-// month's charges, corrections and re-ratings, and sees those of the steps before it. Manual
-// credits follow the last step, so no step sees them.
+// month's charges, corrections and re-ratings, and sees those of the steps before it. One-time
+// fees and manual credits follow the last step, so no step sees them.
 var steps = []struct {
 	kind    bill.Kind
 	compute func(*settling) ([]Line, error)
@@ -18,6 +19,7 @@ var steps = []struct {
 	{bill.KindTerms, (*settling).applyTerms},
 	{bill.KindIdle, (*settling).shareIdle},
 	{bill.KindDiscount, (*settling).applyDiscounts},
+	{bill.KindSurcharge, (*settling).addSurcharges},
 	{bill.KindCloud, (*settling).addCloudCosts},
 	{bill.KindShared, (*settling).shareCosts},
 	{bill.KindShortfall, (*settling).addShortfalls},
@@ -41,6 +43,7 @@ type settling struct {
 func newSettling(m Month, drawn contract.Balances) *settling {
 	s := &settling{month: m.Month, idle: m.Idle, contract: cmp.Or(m.Contract, &Contract{}), drawn: drawn}
 	s.contractResult = ContractResult{Record: s.contract.Record, Owed: map[string][]Line{}}
+	s.contractResult.Record.Accounts = slices.Clone(s.contract.Accounts) // The steps complete their terms.
 	s.owe(s.contract.Base)
 	return s
 }

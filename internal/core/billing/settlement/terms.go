@@ -19,8 +19,9 @@ type Pool struct {
 	AccountUID string // Set if the pool is that of a BillingAccount.
 	Meter      meter.Name
 	Currency   string
-	Terms      *contract.Monthly
-	Charged    money.Micros // Before the terms.
+	Terms      *contract.Monthly // In the meter's unit.
+	MonthHours int64             // The hours of the month, if the terms were given in unit-months.
+	Charged    money.Micros      // Before the terms.
 }
 
 // A poolKey identifies a Pool. It has the uid of the first in a line of Subscriptions, and their
@@ -65,9 +66,10 @@ func (s *settling) applyTerms() (due []Line, _ error) {
 			continue
 		}
 		// A pool with the quantity Q, the weighted quantity W and the charges A costs A × W ÷ Q.
-		pool.Weighing = key.terms.Weigh(pool.Quantity)
+		pool.Terms, pool.MonthHours = key.terms.In(s.month)
+		pool.Weighing = pool.Terms.Weigh(pool.Quantity)
 		factor := new(big.Rat).Quo(pool.Weighted.Sub(pool.Quantity).Rat(), pool.Quantity.Rat())
-		lines, err := apportion(members[key], Line{Kind: bill.KindTerms, AccountUID: key.account}, factor)
+		lines, err := apportion(members[key], Line{Kind: bill.KindTerms, AccountUID: key.account}, factor, byMeterName)
 		if err != nil {
 			return nil, err
 		}
@@ -105,13 +107,13 @@ func (c *Contract) poolOf(l Line, createdLater map[string]bool) poolKey {
 	return key
 }
 
-// newPool adds up the lines of a pool. It sets only the Quantity of its Weighing.
+// newPool adds up the lines of a pool. It sets no terms, and only the Quantity of the Weighing.
 func newPool(key poolKey, lines []Line) (Pool, error) {
 	charged, err := sum(lines, key.currency)
 	if err != nil {
 		return Pool{}, err
 	}
-	pool := Pool{AccountUID: key.account, Meter: key.source, Currency: key.currency, Terms: key.terms, Charged: charged}
+	pool := Pool{AccountUID: key.account, Meter: key.source, Currency: key.currency, Charged: charged}
 	for _, l := range lines {
 		pool.Quantity = pool.Quantity.Add(l.Quantity)
 		pool.UIDs = append(pool.UIDs, l.UID)

@@ -27,10 +27,10 @@ type Adjustment struct {
 	VersionID     int64       `json:"-"`
 
 	Class  string `json:"class,omitempty"`
-	TermID string `json:"termId,omitempty"` // Of a discount or a prepaid credit.
+	TermID string `json:"termId,omitempty"` // See [bill.OfTerm].
 
-	// These are set if it follows from a BillingAccount. A shortfall and a prepaid credit
-	// have no Subscription.
+	// These are set if it follows from a BillingAccount. An amount of the whole account
+	// has no Subscription.
 	AccountName string `json:"account,omitempty"`
 	AccountUID  string `json:"accountUid,omitempty"`
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/big"
+	"path"
 	"slices"
 	"strings"
 
@@ -81,6 +82,10 @@ func (s *Statement) CreditExpired() bool {
 // Validity returns the months that the credit can pay, such as "until June 2027".
 func (b Balance) Validity() string {
 	switch {
+	case b.Recurring && b.Until.IsZero():
+		return "each month"
+	case b.Recurring:
+		return "each month until " + MonthName(b.Until)
 	case !b.From.IsZero() && !b.Until.IsZero():
 		return MonthName(b.From) + " to " + MonthName(b.Until)
 	case !b.From.IsZero():
@@ -165,6 +170,8 @@ func (s *Statement) notes(l *Line) (notes []string) {
 		notes = append(notes, "For "+month+", and not billed before.")
 	case l.Terms != nil:
 		notes = append(notes, s.termsNotes(l)...)
+	case l.Kind == bill.KindSurcharge && (l.Percent.Sign() != 0 || l.Minimum != 0):
+		notes = append(notes, s.surchargeNotes(l)...)
 	case l.Percent.Sign() != 0:
 		notes = append(notes, s.discountNote(l))
 	case l.Minimum != 0 && l.Base >= l.Minimum:
@@ -230,38 +237,74 @@ func prorationNote(l *Line) string {
 }
 
 func (s *Statement) discountNote(l *Line) string {
-	note := fmt.Sprintf("%s%% of %s", l.Percent, s.quote(l.Base, l.Period, s.discounted(l)))
-	if len(l.Meters) == 0 {
-		return note + "."
+	return fmt.Sprintf("%s%% of %s%s.", l.Percent, s.quote(l.Base, l.Period, s.discounted(l)), s.limits(l))
+}
+
+func (s *Statement) surchargeNotes(l *Line) []string {
+	surcharged := func(other *Line) bool { return before(bill.KindSurcharge)(other) && l.covers(other) }
+	notes := []string{fmt.Sprintf("%s%% of %s%s, after any discounts.", l.Percent, s.quote(l.Base, l.Period, surcharged), s.limits(l))}
+	if l.Minimum != 0 {
+		notes = append(notes, fmt.Sprintf("The minimum of %s applies.", s.Money(l.Minimum)))
 	}
+	return notes
+}
+
+// limits returns text such as " for CPU in the plan business", or "" for a term without limits.
+func (s *Statement) limits(l *Line) (text string) {
 	titles := make([]string, len(l.Meters))
 	for i, m := range l.Meters {
 		titles[i] = s.title(m, l.UID)
 	}
-	return note + " for " + strings.Join(titles, ", ") + "."
+	if len(titles) > 0 {
+		text = " for " + strings.Join(titles, ", ")
+	}
+	plans := make([]string, len(l.Offerings))
+	for i, offering := range l.Offerings {
+		plans[i] = path.Base(offering)
+	}
+	switch len(plans) {
+	case 0:
+		return text
+	case 1:
+		return text + " in the plan " + plans[0]
+	}
+	return text + " in the plans " + strings.Join(plans, ", ")
+}
+
+// InMonths returns text such as " (10 × 720 hours)" for a quantity of terms that count unit-months.
+// It returns "" if hours is zero.
+func InMonths(quantity decimal.Decimal, hours int64) string {
+	if hours == 0 {
+		return ""
+	}
+	months := quantity.Rat()
+	months.Quo(months, big.NewRat(hours, 1))
+	decimals, _ := months.FloatPrec() // The quantity is the product of a decimal and hours.
+	return fmt.Sprintf(" (%s × %d hours)", months.FloatString(decimals), hours)
 }
 
 func (s *Statement) termsNotes(l *Line) []string {
 	t := l.Terms
 	number := func(q decimal.Decimal) string { return s.quantity(q, nil) }
+	agreed := func(q decimal.Decimal) string { return number(q) + InMonths(q, t.MonthHours) }
 	used := strings.TrimSpace(number(t.Quantity)+" "+l.Unit) + " used"
 	if t.Pooled > 0 {
 		used += fmt.Sprintf(" by %d subscriptions together", t.Pooled)
 	}
 	if t.Rounded.Sign() != 0 {
-		used += ", rounded up to " + number(t.Rounded)
+		used += ", rounded up to " + agreed(t.Rounded)
 	}
 	if t.Included.Sign() != 0 {
-		used += ", " + number(t.Included) + " included"
+		used += ", " + number(t.Included) + " included" + InMonths(t.Included, t.MonthHours)
 	}
 	notes := []string{used + "."}
 	for _, tier := range t.Tiers {
 		name := "Tier"
 		if tier.Above.Sign() != 0 {
-			name += " above " + number(tier.Above)
+			name += " above " + agreed(tier.Above)
 		}
 		if tier.UpTo.Sign() != 0 {
-			name += " up to " + number(tier.UpTo)
+			name += " up to " + agreed(tier.UpTo)
 		}
 		notes = append(notes, fmt.Sprintf("%s: %s at %s%% of the price.", name, number(tier.Quantity), tier.Percent))
 	}

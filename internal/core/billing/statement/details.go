@@ -36,15 +36,28 @@ type Balance struct {
 	From    bill.Month  `json:"from,omitempty"`  // The first month that it can pay.
 	Until   bill.Month  `json:"until,omitempty"` // The last one.
 
-	// Expired is what was unused at the end of Until. Left is then zero.
+	// Recurring means that each month is granted the amount anew.
+	Recurring bool `json:"recurring,omitempty"`
+
+	// Expired is what was unused at the end of Until or, if Recurring, of the statement's month.
+	// Left is then zero.
 	Expired bill.Micros `json:"expiredMicros,omitempty"`
 }
 
-// After returns the balance on the statement of a month, given all that was drawn through that statement.
-func (b Balance) After(period bill.Month, drawn bill.Micros) Balance {
+// After returns the balance on a statement, given all that was drawn through that statement. Of a
+// recurring credit, only what the statement draws for its own month counts.
+func (b Balance) After(s *Statement, drawn bill.Micros) Balance {
+	if b.Recurring {
+		drawn = 0
+		for i := range s.Lines {
+			if l := &s.Lines[i]; l.Kind == bill.KindPrepaid && l.TermID == b.ID && l.Period == s.Period {
+				drawn -= l.Exact
+			}
+		}
+	}
 	b.Left = max(0, b.Granted-drawn)
 	b.Expired = 0
-	if !b.Until.IsZero() && b.Until <= period {
+	if b.Recurring || !b.Until.IsZero() && b.Until <= s.Period {
 		b.Expired = b.Left
 		b.Left = 0
 	}
@@ -69,12 +82,13 @@ type LineDetails struct {
 
 	DisplayName string `json:"displayName,omitempty"` // Replaces the term's id in the description.
 
-	// A discount takes Percent off Base, the month's amounts of Meters or, without any, all.
-	// A shortfall raises Base to Minimum.
-	Percent decimal.Decimal `json:"percent,omitzero"`
-	Meters  []meter.Name    `json:"meters,omitempty"`
-	Base    bill.Micros     `json:"baseMicros,omitempty"`
-	Minimum bill.Micros     `json:"minimumMicros,omitempty"`
+	// A discount takes Percent off Base, the month's amounts of Meters and Offerings or, without
+	// any, all. A surcharge adds it, and has a Minimum if that is more. A shortfall raises Base to Minimum.
+	Percent   decimal.Decimal `json:"percent,omitzero"`
+	Meters    []meter.Name    `json:"meters,omitempty"`
+	Offerings []string        `json:"offerings,omitempty"`
+	Base      bill.Micros     `json:"baseMicros,omitempty"`
+	Minimum   bill.Micros     `json:"minimumMicros,omitempty"`
 
 	// Earlier is what earlier statements billed for the same month and contract step, and OtherLines
 	// what re-ratings and their reversals add to it on this one. The line is the difference from both.
@@ -113,6 +127,9 @@ type MonthlyTerms struct {
 	// Pooled is the number of Subscriptions that share the terms, if there are several. The
 	// figures are then those of all, and the line is one Subscription's part.
 	Pooled int `json:"pooled,omitempty"`
+
+	// MonthHours is set if the terms count unit-months. The quantities are still in unit-hours.
+	MonthHours int64 `json:"monthHours,omitempty"`
 
 	Quantity decimal.Decimal `json:"quantity"`
 	Charged  bill.Micros     `json:"chargedMicros"`    // For Quantity, before the terms.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 )
 
 // quote prints an amount that a note mentions. Lines are rounded so that they add up to the total,
@@ -36,9 +37,14 @@ func pooled(terms *Line, kind bill.Kind) func(*Line) bool {
 	}
 }
 
+// covers reports whether the term of a discount or surcharge applies to another line.
+func (l *Line) covers(other *Line) bool {
+	ofMeter := len(l.Meters) == 0 || slices.ContainsFunc(l.Meters, func(m meter.Name) bool { return m.Covers(other.Source()) })
+	return ofMeter && (len(l.Offerings) == 0 || slices.Contains(l.Offerings, other.Offering))
+}
+
 // discounted selects the lines that a discount applies to, if no larger one does.
 func (s *Statement) discounted(discount *Line) func(*Line) bool {
-	covers := func(d, l *Line) bool { return len(d.Meters) == 0 || slices.Contains(d.Meters, l.Source().Meter()) }
 	var larger []*Line
 	for i := range s.Lines {
 		if d := &s.Lines[i]; d.Kind == bill.KindDiscount && d.Period == discount.Period && d.TermID != discount.TermID {
@@ -48,7 +54,7 @@ func (s *Statement) discounted(discount *Line) func(*Line) bool {
 		}
 	}
 	return func(l *Line) bool {
-		return before(bill.KindDiscount)(l) && covers(discount, l) && !slices.ContainsFunc(larger, func(d *Line) bool { return covers(d, l) })
+		return before(bill.KindDiscount)(l) && discount.covers(l) && !slices.ContainsFunc(larger, func(d *Line) bool { return d.covers(l) })
 	}
 }
 

@@ -100,10 +100,10 @@ type LineKey struct {
 	Meter        Optional   `json:"meter"`
 	AdjustmentID Optional   `json:"adjustmentId"`
 	Class        string     `json:"class,omitempty"`
-	TermID       string     `json:"termId,omitempty"` // Of a discount or a prepaid credit.
+	TermID       string     `json:"termId,omitempty"` // See [bill.OfTerm].
 
 	// LineNamespace is the Subscription's namespace on the statement of a BillingAccount. Like
-	// Name and UID, it is empty if the kind is [Kind.PerAccount].
+	// Name and UID, it is empty in a line of the whole account.
 	LineNamespace string `json:"namespace,omitempty"`
 }
 
@@ -195,7 +195,7 @@ func compareEntries(a, b Entry) int {
 
 // section puts the lines of the account as a whole last, in the order of the settlement.
 func (k LineKey) section() int {
-	if k.Kind.PerAccount() {
+	if k.Kind.OfAccount(k.UID) {
 		return k.Kind.Step()
 	}
 	return 0

@@ -44,7 +44,7 @@ async function settlement(period) {
 /** @param {Step} step */
 function rule({ percent, baseMicros, minimumMicros, availableMicros, leftMicros, expires, currency }) {
   const decimal = (/** @type {string} */ micros) => grouped(rounded(BigInt(micros), currency));
-  if (baseMicros) return `${percent}% of ${decimal(baseMicros)}`;
+  if (baseMicros) return `${percent}% of ${decimal(baseMicros)}${minimumMicros ? `, at least ${decimal(minimumMicros)}` : ''}`;
   if (minimumMicros) return `Minimum of ${decimal(minimumMicros)}`;
   return availableMicros && leftMicros && `${decimal(availableMicros)} available, ${decimal(leftMicros)} ${expires ? 'expired' : 'left'}`;
 }
@@ -58,6 +58,7 @@ export const monthlyTerms = (all, estimated) => all.map(({ pool, own, currency, 
     h('p', { class: 'muted' }, `${offering}, for ${pool.subscription ?? count(pool.subscriptions, 'Subscription')}. The cost is the charges × the payable quantity ÷ the quantity.`),
     facts({
       Quantity: measure(pool.quantity),
+      'Hours per unit-month': !!pool.monthHours && String(pool.monthHours),
       [`Rounded up to a multiple of ${pool.roundUpTo}`]: pool.roundUpTo !== '0' && measure(pool.rounded),
       [`After ${grouped(pool.included)} included`]: pool.included !== '0' && measure(pool.billable),
       'Payable after tiers': measure(pool.weighted),
