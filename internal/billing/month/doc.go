@@ -4,14 +4,15 @@
 //
 // Every command loads a month with [Loader.load], and differs only in its view:
 //
-//	Method          Used by                Charges            Terms and re-ratings
-//	Estimate        bills and forecasts    all                current
-//	Close           close                  to the cut-offs    current
-//	Recorded        verify                 to the cut-offs    as the close stored them
-//	WhatIf          what-if                final              current terms, no re-ratings
-//	IdleChange      rerate                 final              current
-//	ContractChange  rerate                 to the cut-offs    current
-//	OfAccount       explain                all                current
+//	Method            Used by                Charges            Terms and re-ratings
+//	Estimate          bills and forecasts    all                current
+//	Close             close                  to the cut-offs    current
+//	Recorded          verify                 to the cut-offs    as the close stored them
+//	WhatIf            what-if                final              current terms, no re-ratings
+//	IdleChange        rerate                 final              current
+//	ContractChange    rerate                 to the cut-offs    current
+//	CorrectionChange  adjust                 all                current
+//	OfAccount         explain                all                current
 //
 // [Plain] has the same inputs as values, for kubectl finops preview, which has no database.
 //

@@ -17,15 +17,17 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
-// An AdjustRequest is a credit or correction for one Subscription.
+// An AdjustRequest is a credit or correction for one Subscription, or a fee or credit for a
+// BillingAccount as a whole.
 type AdjustRequest struct {
 	Booking
 
 	Subscription string // A uid or NAMESPACE/NAME.
+	Account      string // The name of a BillingAccount, instead of Subscription.
 	Month        bill.Month
 	Kind         bill.Kind
 	Amount       bill.Micros // From statement.ParseAmount.
-	Currency     string      // Empty selects the only one that the Subscription was billed in.
+	Currency     string      // Empty selects the only one that the payer was billed in.
 	Meter        string      // Optional. A custom meter can have a class, as in storage/ssd.
 	Allow        []string    // Reasons from Confirmable.
 }
@@ -35,8 +37,7 @@ var Confirmable = []string{ReasonBeforeActivation, ReasonLargeAmount}
 
 // Validate returns a *bill.InputError for each invalid field.
 func (q AdjustRequest) Validate() error {
-	_, err := bill.ParseReference(q.Subscription)
-	errs := []error{q.Booking.Validate(), err, q.checkMonth(q.Month)}
+	errs := []error{q.Booking.Validate(), q.checkPayer(), q.checkMonth(q.Month), q.checkKind()}
 	if q.Currency != "" {
 		errs = append(errs, statement.CheckCurrency("--currency", q.Currency))
 	}
@@ -45,16 +46,41 @@ func (q AdjustRequest) Validate() error {
 			errs = append(errs, bill.Invalidf("invalid --allow %q: use %s", reason, strings.Join(Confirmable, " or ")))
 		}
 	}
-	if q.Kind != bill.KindCredit && q.Kind != bill.KindCorrection {
-		errs = append(errs, bill.Invalidf("invalid --kind %q: use credit or correction, such as --kind credit", q.Kind))
-	}
-	if q.Kind == bill.KindCredit && q.Amount > 0 {
-		errs = append(errs, bill.Invalidf("invalid --amount: a credit is negative, such as --amount=-1.50; to bill more, use --kind correction"))
-	}
 	if q.Meter != "" && !meter.Name(q.Meter).Valid() {
 		errs = append(errs, q.invalidMeter(nil))
 	}
 	return errors.Join(errs...)
+}
+
+func (q AdjustRequest) checkPayer() error {
+	if q.Account == "" {
+		_, err := bill.ParseReference(q.Subscription)
+		return err
+	}
+	if q.Subscription != "" || q.Meter != "" || !q.Scope.All() {
+		return bill.Invalidf("--account books for the account as a whole: leave out -n, --subscription and --meter")
+	}
+	return nil
+}
+
+func (q AdjustRequest) checkKind() error {
+	more := bill.KindCorrection
+	if q.Account != "" {
+		more = bill.KindFee
+	}
+	switch {
+	case q.Kind == bill.KindFee && q.Account == "":
+		return bill.Invalidf("invalid --kind fee: a fee belongs to a BillingAccount, so use --account NAME; to bill a Subscription more, use --kind correction")
+	case q.Kind != bill.KindCredit && q.Kind != more && q.Account != "":
+		return bill.Invalidf("invalid --kind %q: with --account, use fee or credit, such as --kind fee", q.Kind)
+	case q.Kind != bill.KindCredit && q.Kind != more:
+		return bill.Invalidf("invalid --kind %q: use credit or correction, such as --kind credit", q.Kind)
+	case q.Kind == bill.KindCredit && q.Amount > 0:
+		return bill.Invalidf("invalid --amount: a credit is negative, such as --amount=-1.50; to bill more, use --kind %s", more)
+	case q.Kind == bill.KindFee && q.Amount < 0:
+		return bill.Invalidf("invalid --amount: a fee is positive, such as --amount=500; to refund, use --kind credit")
+	}
+	return nil
 }
 
 func (q AdjustRequest) invalidMeter(custom meter.Catalog) error {
@@ -76,23 +102,48 @@ func (q AdjustRequest) checkMeter(ctx context.Context, snap *store.Snapshot) err
 	return q.invalidMeter(custom)
 }
 
-// Adjust books a credit or correction. Besides database errors, it returns a
+// Adjust books a credit, a correction or a fee. Besides database errors, it returns a
 // *bill.InputError, a *bill.RefusalError or store.ErrNotFound.
 func Adjust(ctx context.Context, db *store.Store, q AdjustRequest) (BookingResult, error) {
 	if err := q.Validate(); err != nil {
 		return BookingResult{}, err
+	}
+	if q.Account != "" {
+		return q.book(ctx, db, accountAdjustment{q})
 	}
 	return q.book(ctx, db, q)
 }
 
 func (q AdjustRequest) repeats(ctx context.Context, snap *store.Snapshot, stored []statement.Adjustment) (bool, error) {
 	a := stored[0]
+	if a.UID == "" {
+		return false, nil
+	}
 	same, err := refersTo(ctx, snap, q.Subscription, a.UID)
 	if err != nil {
 		return false, err
 	}
-	return same && a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month &&
-		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter, nil
+	return same && q.books(&a), nil
+}
+
+// books reports whether a stored row has the request's values, whoever pays it.
+func (q AdjustRequest) books(a *statement.Adjustment) bool {
+	return a.Reverses == "" && a.Kind == q.Kind && a.Period == q.Month &&
+		a.Amount == q.Amount && a.Currency == cmp.Or(q.Currency, a.Currency) && string(a.Source()) == q.Meter
+}
+
+// confirm refuses the request for the doubts that Allow does not name, and warns of the others.
+func (q AdjustRequest) confirm(doubts []bill.Blocker) error {
+	var blockers []bill.Blocker
+	for _, d := range doubts {
+		if slices.Contains(q.Allow, d.Reason) {
+			q.warn(fmt.Sprintf("%s (%s): %s", d.Reason, d.Subject, d.Message))
+			continue
+		}
+		d.Message += " To book it anyway, add --allow " + d.Reason + "."
+		blockers = append(blockers, d)
+	}
+	return bill.Refuse(blockers...)
 }
 
 func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]statement.Adjustment, error) {
@@ -111,19 +162,10 @@ func (q AdjustRequest) prepare(ctx context.Context, snap *store.Snapshot) ([]sta
 	if err != nil {
 		return nil, err
 	}
-	var blockers []bill.Blocker
-	for _, d := range doubts {
-		if slices.Contains(q.Allow, d.Reason) {
-			q.warn(fmt.Sprintf("%s (%s): %s", d.Reason, d.Subject, d.Message))
-			continue
-		}
-		d.Message += " To book it anyway, add --allow " + d.Reason + "."
-		blockers = append(blockers, d)
-	}
-	a := statement.Adjustment{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month, Currency: currency, Amount: q.Amount}
-	if err := bill.Refuse(blockers...); err != nil {
+	if err := q.confirm(doubts); err != nil {
 		return nil, err
 	}
+	a := statement.Adjustment{Kind: q.Kind, UID: match.UID, Meter: statement.Optional(q.Meter), Period: q.Month, Currency: currency, Amount: q.Amount}
 	rows := []statement.Adjustment{a}
 	if q.Kind == bill.KindCredit {
 		return rows, q.warnOfPrepaid(ctx, snap, a)

@@ -45,6 +45,9 @@ func (b Booking) warnOfPrepaid(ctx context.Context, snap *store.Snapshot, credit
 		return err
 	}
 	advice := "to refund into the prepaid credit, use --kind correction, which is settled with the contract"
+	if credit.UID == "" {
+		advice = "to refund into the prepaid credit, raise its amount, or use --subscription with --kind correction"
+	}
 	if dropped {
 		advice = "retention has dropped the month, so --kind correction would do the same; to refund into the prepaid credit, raise its amount instead"
 	}

@@ -29,7 +29,7 @@ const (
 )
 
 // A Booking holds the arguments shared by all requests that store (book) adjustments:
-// Adjust for a credit or correction, Reverse to undo one, and Rerate to reprice a month.
+// Adjust for a credit, correction or fee, Reverse to undo one, and Rerate to reprice a month.
 type Booking struct {
 	ID     string // The idempotency key.
 	Reason string
@@ -65,13 +65,15 @@ func (b Booking) checkMonth(month bill.Month) error {
 // A BookingResult holds the rows of one id. Created is false for a repeated request,
 // a dry run, and a re-rating that changes nothing.
 type BookingResult struct {
+	Effect // Zero for a repeated request.
+
 	Created     bool                   `json:"created"`
 	Adjustments []statement.Adjustment `json:"adjustments"`
 
 	// IdleChange is what a re-rating of an open month adds to the idle shares of its close.
 	IdleChange bill.Sums `json:"idleChange,omitempty"`
 
-	// ContractChange is the same for monthly terms, discounts, shortfalls and prepaid credits.
+	// ContractChange is the same for monthly terms and an account's terms.
 	ContractChange bill.Sums `json:"contractChange,omitempty"`
 }
 
@@ -106,6 +108,9 @@ func (b Booking) book(ctx context.Context, db *store.Store, op operation) (Booki
 		}
 		result.Adjustments = rows
 		if err := b.complete(ctx, snap, rows); err != nil {
+			return err
+		}
+		if result.Effect, err = b.effect(ctx, snap, rows); err != nil {
 			return err
 		}
 		if b.DryRun {

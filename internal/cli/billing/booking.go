@@ -109,12 +109,32 @@ func writeAmounts(w io.Writer, booked statements.BookingResult) {
 		t.row(append(totalLabel(5), total)...)
 	}
 	t.write(w)
+	writeEffect(w, booked)
 	if len(booked.IdleChange) > 0 {
 		fmt.Fprintf(w, "\nThe month's idle shares change by %s. They are booked when it is closed.\n", formatSums(booked.IdleChange))
 	}
 	if len(booked.ContractChange) > 0 {
 		fmt.Fprintf(w, "\nMonthly terms and contracts change by %s. They are booked when the month is closed.\n", formatSums(booked.ContractChange))
 	}
+}
+
+// writeEffect shows what a manual adjustment changes its statement by, and through which terms.
+func writeEffect(w io.Writer, booked statements.BookingResult) {
+	if booked.StatementChange == nil {
+		return
+	}
+	a := booked.Adjustments[0]
+	total := a.BillingPeriod.String() + " changes by " + booked.StatementChange[a.Currency].Decimal() + " " + a.Currency
+	if len(booked.TermChanges) == 0 {
+		fmt.Fprintf(w, "\nThe statement for %s.\n", total)
+		return
+	}
+	fmt.Fprintf(w, "\nThe statement for %s, after the account's terms and with the charges so far:\n\n", total)
+	t := newTable("TERM", "PERIOD", "CHANGE")
+	for _, c := range booked.TermChanges {
+		t.row(strings.TrimSpace(string(c.Kind)+" "+c.TermID), c.Period, number(c.Amount.Decimal()+" "+c.Currency))
+	}
+	t.write(w)
 }
 
 // bookedTotals returns the sum of each currency. It returns none for a single manual
