@@ -91,7 +91,7 @@ func (c Currencies) Billed(subscriptions []v1alpha1.Subscription) []string {
 
 func measuresUsage(m v1alpha1.Meter) bool { return meter.Name(m.Name) != meter.Subscription }
 
-// CurrencyWarnings warns of the minimum and the credits that have not expired and are in none of
+// CurrencyWarnings warns of the minimums and the credits that have not expired and are in none of
 // the billed currencies. Without those, it returns nothing.
 func CurrencyWarnings(a *v1alpha1.BillingAccount, billed []string, now time.Time) []warning.Warning {
 	month := v1alpha1.Month(now.UTC().Format("2006-01"))
@@ -99,14 +99,25 @@ func CurrencyWarnings(a *v1alpha1.BillingAccount, billed []string, now time.Time
 		return len(billed) > 0 && (m.Until == "" || m.Until >= month) && !slices.Contains(billed, string(currency))
 	}
 	var found []warning.Warning
-	var shortfall v1alpha1.Currency
+	due := map[v1alpha1.Currency]bool{} // The currencies of the minimums that are due in full.
 	if m := a.Spec.Minimum; m != nil && unbilled(m.Months, m.Currency) {
-		shortfall = m.Currency
+		due[m.Currency] = true
 		found = append(found, warning.MinimumCurrencyNotBilled(string(m.Currency), billed))
 	}
+	for _, s := range a.Spec.Surcharges {
+		if s.Minimum == "" || !unbilled(s.Months, s.Currency) {
+			continue
+		}
+		if s.Currency != "" {
+			due[s.Currency] = true
+			found = append(found, warning.SurchargeCurrencyNotBilled(string(s.ID), string(s.Currency), billed))
+		} else if len(billed) > 1 {
+			found = append(found, warning.SurchargeCurrencyOmitted(string(s.ID), billed))
+		}
+	}
 	for _, c := range a.Spec.Credits {
-		paysShortfall := c.Currency == shortfall && len(c.Meters) == 0
-		if unbilled(c.Months, c.Currency) && !paysShortfall {
+		paysMinimum := due[c.Currency] && len(c.Meters)+len(c.Offerings) == 0
+		if unbilled(c.Months, c.Currency) && !paysMinimum {
 			found = append(found, warning.CreditCurrencyNotBilled(string(c.ID), string(c.Currency), billed))
 		}
 	}

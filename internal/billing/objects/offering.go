@@ -76,7 +76,7 @@ func appendTiered(to []pricing.Tiered, list string, index int, name meter.Name, 
 	if terms == nil {
 		return to
 	}
-	tiered := pricing.Tiered{Path: fmt.Sprintf("%s[%d]", list, index), Meter: name}
+	tiered := pricing.Tiered{Path: fmt.Sprintf("%s[%d]", list, index), Meter: name, PerMonth: terms.Per == v1alpha1.TermsPerMonth}
 	if terms.Tiers != nil {
 		for _, step := range terms.Tiers.Steps {
 			tiered.UpTo = append(tiered.UpTo, string(step.UpTo))

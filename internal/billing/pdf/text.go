@@ -15,6 +15,7 @@ import (
 	"golang.org/x/image/math/fixed"
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -172,6 +173,9 @@ func unprintable(s *statement.Statement) (refused, escapes []*TextError) {
 		check("a name", l.LineNamespace, l.Name, l.Offering, string(l.Meter), l.TermID)
 		if l.Class != "" {
 			check("a class of meter "+string(l.Meter), l.Class)
+		}
+		if l.Kind == bill.KindSurcharge {
+			check("the display name of surcharge "+l.TermID, l.DisplayName)
 		}
 		if l.Reason != "" {
 			check("the reason of adjustment "+string(l.AdjustmentID), l.Reason)

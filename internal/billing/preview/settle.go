@@ -85,7 +85,8 @@ func (r *run) accounts() (all []contract.History, _ error) {
 			return nil, err
 		}
 		all = append(all, contract.History{version})
-		for _, w := range objects.AccountWarnings(&a, exists) {
+		m := r.Manifests
+		for _, w := range slices.Concat(objects.AccountWarnings(&a, exists), objects.TermOfferingWarnings(&a, m.Offerings), objects.TermClassWarnings(&a, m.Meters, m.PriceBooks)) {
 			r.warnf("BillingAccount %s: %s", a.Name, w)
 		}
 	}

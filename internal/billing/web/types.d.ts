@@ -136,7 +136,7 @@ interface Statement {
   issuerDetails?: { address?: string[]; email?: string; taxId?: string };
   tenant?: string;
   steps?: { description: string; amount: string; subtotal: string }[];
-  credits?: { id: string; grantedMicros: string; leftMicros: string; expiredMicros?: string; until?: string }[];
+  credits?: { id: string; grantedMicros: string; leftMicros: string; expiredMicros?: string; until?: string; recurring?: boolean }[];
   account?: string;
   billTo?: { name?: string; address?: string[]; reference?: string; costCenter?: string; email?: string[] };
   currency: string;

@@ -107,6 +107,9 @@ func validateRates(spec v1alpha1.PriceBookSpec, given pricing.PriceBook) error {
 
 func validateEntry(path string, rates pricing.Rates, custom []v1alpha1.CustomRate) error {
 	for _, field := range pricing.Fields() {
+		if strings.HasPrefix(rates[field], "-") {
+			return fmt.Errorf(`%s.rates.%s must be a plain decimal such as "0.031", not %.60q: a price cannot be negative`, path, field, rates[field])
+		}
 		if !plainDecimal.MatchString(rates[field]) {
 			return fmt.Errorf(`%s.rates.%s must be a plain decimal such as "0.031", not %.60q`, path, field, rates[field])
 		}
@@ -163,7 +166,7 @@ func validatePricing(p v1alpha1.Pricing) error {
 		if !meter.Known(meter.Name(declared.Name)) {
 			return fmt.Errorf("resourcePricing[%d].name must be one of %v, not %.60q; list a CustomMeter in customMeters", i, meter.Sources(), declared.Name)
 		}
-		if err := validateMargins(declared.Margins); err != nil {
+		if err := cmp.Or(validateMargins(declared.Margins), validatePer(declared.Monthly)); err != nil {
 			return fmt.Errorf("resourcePricing[%d].%w", i, err)
 		}
 	}
@@ -176,13 +179,23 @@ func validatePricing(p v1alpha1.Pricing) error {
 		case seen[name]:
 			return fmt.Errorf("customMeters[%d] repeats %s; keep one", i, name)
 		}
-		if err := validateMargins(declared.Margins); err != nil {
+		if err := cmp.Or(validateMargins(declared.Margins), validatePer(declared.Monthly)); err != nil {
 			return fmt.Errorf("customMeters[%d].%w", i, err)
 		}
 		seen[name] = true
 	}
+	if failure := offeringTerms(p).CheckMonthlyPeriods(nil); failure.Reason != "" {
+		return errors.New(strings.TrimPrefix(failure.Message, "pricing."))
+	}
 	_, err := objects.Terms(p)
 	return err
+}
+
+func validatePer(m *v1alpha1.MonthlyTerms) error {
+	if m != nil && m.Per != "" && m.Per != v1alpha1.TermsPerHour && m.Per != v1alpha1.TermsPerMonth {
+		return fmt.Errorf("monthly.per must be Hour or Month, not %.60q", m.Per)
+	}
+	return nil
 }
 
 func validateMargins(m *v1alpha1.Margins) error {

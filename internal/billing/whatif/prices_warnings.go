@@ -26,13 +26,13 @@ func (p *Prices) review(recorded charge.PriceBooks, catalog meter.Catalog) []str
 		prices = *p.PriceBook
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Offerings)) {
-		terms := objects.OfferingTerms(&v1alpha1.Offering{Spec: v1alpha1.OfferingSpec{Pricing: p.Offerings[name]}})
+		terms := offeringTerms(p.Offerings[name])
 		found = append(found, describe("Offering "+name, warning.OfferingAt(terms, "the PriceBook", prices))...)
 	}
 	return found
 }
 
-// reviewMeters warns about custom meters that are not recorded, and about monthly rates of counters.
+// reviewMeters warns about custom meters that are not recorded, and about per: Month on counters.
 func (p *Prices) reviewMeters(catalog meter.Catalog) (found []string) {
 	check := func(object string, name meter.Name) {
 		if !catalog.Known(name) {
@@ -52,12 +52,19 @@ func (p *Prices) reviewMeters(catalog meter.Catalog) (found []string) {
 		}
 	}
 	for name, terms := range p.Offerings {
+		if failure := offeringTerms(terms).CheckMonthlyPeriods(catalog); failure.Reason != "" {
+			found = append(found, "Offering "+name+": "+failure.Message)
+		}
 		for _, m := range terms.CustomMeters {
 			check("Offering "+name, meter.Name(m.Name))
 		}
 	}
 	slices.Sort(found)
 	return slices.Compact(found)
+}
+
+func offeringTerms(p v1alpha1.Pricing) pricing.Terms {
+	return objects.OfferingTerms(&v1alpha1.Offering{Spec: v1alpha1.OfferingSpec{Pricing: p}})
 }
 
 func newestPrices(recorded charge.PriceBooks) pricing.Prices {

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
@@ -17,11 +18,12 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
-// currencyLookupTimeout keeps the request within the webhook's timeout. doctor has no such limit.
-const currencyLookupTimeout = 500 * time.Millisecond
+// termLookupTimeout keeps the request within the webhook's timeout. doctor has no such limit.
+const termLookupTimeout = 500 * time.Millisecond
 
-// contractWarnings warns of selectors that tenants can influence, and of terms in a currency that
-// is not billed. live is uncached, because the CRDs that it reads may not be installed.
+// contractWarnings warns of selectors that tenants can influence, and of terms with a currency that
+// is not billed or an unknown class or Offering. live is uncached, because the CRDs that it reads
+// may not be installed.
 type contractWarnings struct {
 	live  client.Reader
 	clock clock.PassiveClock
@@ -38,7 +40,7 @@ func (c contractWarnings) wrap(next admission.Handler) admission.Handler {
 		switch req.Resource.Resource {
 		case "billingaccounts":
 			found = inspect(req, func(_, a *v1alpha1.BillingAccount) []warning.Warning {
-				return append(objects.AccountSelectorWarnings(a), c.currencyWarnings(ctx, a)...)
+				return append(objects.AccountSelectorWarnings(a), c.termWarnings(ctx, a)...)
 			})
 		case "subscriptionsets":
 			found = inspect(req, func(_, s *v1alpha1.SubscriptionSet) []warning.Warning {
@@ -52,12 +54,45 @@ func (c contractWarnings) wrap(next admission.Handler) admission.Handler {
 	})
 }
 
-func (c contractWarnings) currencyWarnings(ctx context.Context, a *v1alpha1.BillingAccount) []warning.Warning {
-	if a.Spec.Minimum == nil && len(a.Spec.Credits) == 0 {
+func (c contractWarnings) termWarnings(ctx context.Context, a *v1alpha1.BillingAccount) []warning.Warning {
+	ctx, cancel := context.WithTimeout(ctx, termLookupTimeout)
+	defer cancel()
+	return slices.Concat(c.offeringWarnings(ctx, a), c.classWarnings(ctx, a), c.currencyWarnings(ctx, a))
+}
+
+func (c contractWarnings) offeringWarnings(ctx context.Context, a *v1alpha1.BillingAccount) []warning.Warning {
+	if !objects.NamesOfferings(a) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, currencyLookupTimeout)
-	defer cancel()
+	var offerings v1alpha1.OfferingList
+	if err := c.live.List(ctx, &offerings); err != nil {
+		ctrl.LoggerFrom(ctx).Info("cannot check the Offerings of a BillingAccount", "error", err.Error())
+		return nil
+	}
+	return objects.TermOfferingWarnings(a, offerings.Items)
+}
+
+func (c contractWarnings) classWarnings(ctx context.Context, a *v1alpha1.BillingAccount) []warning.Warning {
+	if !objects.NamesClasses(a) {
+		return nil
+	}
+	var (
+		meters v1alpha1.CustomMeterList
+		books  v1alpha1.PriceBookList
+	)
+	for _, list := range []client.ObjectList{&meters, &books} {
+		if err := c.live.List(ctx, list); err != nil {
+			ctrl.LoggerFrom(ctx).Info("cannot check the classes of a BillingAccount", "error", err.Error())
+			return nil
+		}
+	}
+	return objects.TermClassWarnings(a, meters.Items, books.Items)
+}
+
+func (c contractWarnings) currencyWarnings(ctx context.Context, a *v1alpha1.BillingAccount) []warning.Warning {
+	if a.Spec.Minimum == nil && len(a.Spec.Credits)+len(a.Spec.Surcharges) == 0 {
+		return nil
+	}
 	billed, err := c.billedCurrencies(ctx, a)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).Info("cannot check the currencies of a BillingAccount", "error", err.Error())

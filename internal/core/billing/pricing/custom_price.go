@@ -45,14 +45,17 @@ func (t Terms) customPrices(rates CustomRates) []CustomPrice {
 	return prices
 }
 
-// CheckCustom fails if a custom meter of the terms does not exist, or if the active
-// PriceBook cannot price it. Without a valid active PriceBook it checks no rates, because
-// the last valid ones may apply.
+// CheckCustom fails if a custom meter of the terms does not exist or does not suit its monthly terms,
+// or if the active PriceBook cannot price it. Without a valid active PriceBook it checks no rates,
+// because the last valid ones may apply.
 func CheckCustom(t Terms, catalog meter.Catalog, books []PriceBook) Failure {
 	for _, item := range t.Custom {
 		if _, found := catalog[item.Meter]; !found {
 			return Failure{CustomMeterNotFound, fmt.Sprintf("CustomMeter %s does not exist or is being deleted; create it", item.Meter)}
 		}
+	}
+	if failure := t.CheckMonthlyPeriods(catalog); failure.Reason != "" {
+		return failure
 	}
 	book, _ := ActivePriceBook(books)
 	prices := book.Prices()
@@ -81,12 +84,15 @@ func CheckCustom(t Terms, catalog meter.Catalog, books []PriceBook) Failure {
 // PeriodProblem explains why a rate per month does not suit a meter, or returns "". It
 // suits a Counter only if that counts hours, as CPU seconds with a divisor of 3600 do.
 func PeriodProblem(m meter.Custom, perMonth bool) string {
-	unit := strings.TrimSuffix(strings.ToLower(m.Unit), "s")
-	if !perMonth || m.Kind != meter.Counter || strings.HasSuffix(unit, "hour") {
+	if !perMonth || m.Kind != meter.Counter || countsHours(m.Unit) {
 		return ""
 	}
 	return fmt.Sprintf("the rate of CustomMeter %s has per: Month, which divides the price by the hours of the month, but the meter counts %s; remove per",
 		m.Name, m.Unit)
+}
+
+func countsHours(unit string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(unit), "s"), "hour")
 }
 
 // Tiered is an entry of resourcePricing or customMeters that has monthly terms.
@@ -94,6 +100,8 @@ type Tiered struct {
 	Path  string // Such as customMeters[0].
 	Meter meter.Name
 	UpTo  []string // Of each step; empty if omitted.
+
+	PerMonth bool // Its quantities are unit-months.
 }
 
 // CheckMonthly fails for monthly terms that the CRD's rules cannot reject.
@@ -111,6 +119,20 @@ func (t Terms) CheckMonthly() Failure {
 					`as in [{upTo: "100", factorMilli: 1000}, {upTo: "1000", factorMilli: 900}, {factorMilli: 800}]`, m.Path, i, clip(text))}
 			}
 			last = bound
+		}
+	}
+	return t.CheckMonthlyPeriods(nil)
+}
+
+// CheckMonthlyPeriods fails if terms count unit-months of a meter that counts no hours. It passes
+// the custom meters that the catalog lacks.
+func (t Terms) CheckMonthlyPeriods(catalog meter.Catalog) Failure {
+	for _, m := range t.Monthly {
+		unit := catalog.Lookup(m.Meter).Unit
+		mayLackHours := meter.Known(m.Meter) || catalog[m.Meter].Kind == meter.Counter
+		if m.PerMonth && mayLackHours && !countsHours(unit) {
+			return Failure{InvalidMonthlyTerms, fmt.Sprintf(
+				"pricing.%s.monthly has per: Month, which multiplies its quantities by the hours of the month, but the meter %s counts %s; remove per", m.Path, m.Meter, unit)}
 		}
 	}
 	return Failure{}

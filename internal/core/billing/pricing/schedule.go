@@ -166,6 +166,9 @@ var plainDecimal = regexp.MustCompile(`^[0-9]{1,18}(\.[0-9]{1,18})?$`)
 // ParseDecimal parses a decimal string of the API, which may have leading zeros. The
 // error does not name the field.
 func ParseDecimal(text string) (decimal.Decimal, error) {
+	if strings.HasPrefix(text, "-") {
+		return decimal.Decimal{}, fmt.Errorf(`%q must be a plain decimal without a sign, such as "0.031": it cannot be negative`, clip(text))
+	}
 	if !plainDecimal.MatchString(text) {
 		return decimal.Decimal{}, fmt.Errorf(`%q must be a plain decimal with at most 18 digits on each side of the point, such as "0.031"`, clip(text))
 	}

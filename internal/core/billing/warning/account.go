@@ -7,7 +7,7 @@ const (
 	ReasonRestoreIgnored     Reason = "RestoreIgnored"
 )
 
-// TermMeterNotFound is the warning for a discount or credit that names an unknown meter.
+// TermMeterNotFound is the warning for a term that names an unknown meter.
 func TermMeterNotFound(field, name string) Warning {
 	return newf(ReasonTermMeterNotFound, "%s names %s, which is neither a built-in meter nor a CustomMeter; correct the name or create the CustomMeter", field, quote(name))
 }

@@ -33,7 +33,7 @@ func Offering(t pricing.Terms, books []pricing.PriceBook) []Warning {
 // OfferingAt is Offering for the given prices, which are zero if none are known. source
 // names them in messages.
 func OfferingAt(t pricing.Terms, source string, prices pricing.Prices) []Warning {
-	found := append(feePeriod(t.Fee), tinyFee(t.Fee)...)
+	found := slices.Concat(duplicates(t.Items), feePeriod(t.Fee), tinyFee(t.Fee))
 	metered := len(t.Custom) > 0
 	for _, item := range t.Custom {
 		found = append(found, margin(item, 0)...) // Custom prices are not rounded.
@@ -53,6 +53,22 @@ func OfferingAt(t pricing.Terms, source string, prices pricing.Prices) []Warning
 	if t.ShareIdle && !slices.ContainsFunc(t.Items, func(i pricing.Item) bool { return meter.Lookup(i.Meter).Requestable }) {
 		found = append(found, newf(ReasonIdleWithoutMeter,
 			"shareIdle has no effect: idle cost is divided by billed quantity; add %s to resourcePricing", meter.Join(meter.Requestable(), "or")))
+	}
+	return found
+}
+
+func duplicates(items []pricing.Item) (found []Warning) {
+	count := map[meter.Name]int{}
+	for _, item := range items {
+		count[item.Meter]++
+		if count[item.Meter] != 2 {
+			continue
+		}
+		fix := "keep one entry"
+		if meter.Lookup(item.Meter).Requestable {
+			fix += ", and to bill the larger of usage and requests, give it basis: Max"
+		}
+		found = append(found, newf(ReasonDuplicateMeter, "resourcePricing lists %s more than once, so the Offering cannot become Ready; %s", quote(string(item.Meter)), fix))
 	}
 	return found
 }

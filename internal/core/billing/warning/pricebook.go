@@ -3,6 +3,7 @@ package warning
 import (
 	"fmt"
 	"maps"
+	"math/big"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/election"
@@ -10,33 +11,58 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/pricing"
 )
 
-// Rates warns about example prices, and about nonzero rates that are charged as zero.
+// Rates warns about example prices, and about rates that rounding changes.
 func Rates(b pricing.PriceBook) []Warning {
 	if b.Mode != pricing.Currency {
 		return nil
 	}
-	found := roundedToZero("rates", b.Rates)
+	toZero, inexact := rounded("rates", b.Rates)
 	for i, c := range b.Scheduled {
-		found = append(found, roundedToZero(fmt.Sprintf("scheduled[%d].rates", i), c.Rates)...)
+		zero, other := rounded(fmt.Sprintf("scheduled[%d].rates", i), c.Rates)
+		toZero = append(toZero, zero...)
+		inexact = append(inexact, other...)
 	}
+	found := toZero // A condition has the reason of the first.
 	if b.Example {
 		found = append(found, newf(ReasonExamplePrices, "these are example prices, on which no month closes; create a PriceBook without spec.example"))
 	}
-	return found
+	return append(found, inexact...)
 }
 
-func roundedToZero(path string, rates pricing.Rates) []Warning {
-	var found []Warning
+func rounded(path string, rates pricing.Rates) (toZero, inexact []Warning) {
 	for _, f := range pricing.Fields() {
-		if !f.Charged() {
-			continue // OpenCost gets it unrounded.
-		}
 		text := rates[f]
-		if rate, err := pricing.ParseRate(text); err == nil && rate.Rounded && *rate.Micros == 0 {
-			found = append(found, newf(ReasonRateRoundedToZero, `%s.%s %s rounds to 0; the smallest rate that is charged is "0.000001"`, path, f, quote(text)))
+		rate, err := pricing.ParseRate(text)
+		if !f.Charged() || err != nil || !rate.Rounded { // OpenCost gets the other rates unrounded.
+			continue
 		}
+		if *rate.Micros == 0 {
+			toZero = append(toZero, newf(ReasonRateRoundedToZero, `%s.%s %s rounds to 0; the smallest rate that is charged is "0.000001"`, path, f, quote(text)))
+			continue
+		}
+		inexact = append(inexact, newf(ReasonRateRounded, "%s.%s %s is charged as %s, which is %s; use at most six decimals, or a CustomMeter, whose rates have 18",
+			path, f, quote(text), amount(units(*rate.Micros)), deviation(text, *rate.Micros)))
 	}
-	return found
+	return toZero, inexact
+}
+
+// deviation returns text such as "0.011% more" for a valid rate above zero.
+func deviation(rate string, charged money.Micros) string {
+	const maxDigits = 64 // More do not show in the result.
+	whole, fraction, _ := strings.Cut(rate, ".")
+	exact, _ := new(big.Rat).SetString("0" + strings.TrimLeft(whole, "0") + "." + fraction[:min(len(fraction), maxDigits)])
+	difference := new(big.Rat).Sub(units(charged), exact)
+	direction := "less"
+	if difference.Sign() > 0 {
+		direction = "more"
+	}
+	percent := difference.Abs(difference)
+	percent.Mul(percent, big.NewRat(100, 1))
+	text := strings.TrimRight(percent.Quo(percent, exact).FloatString(3), "0")
+	if text == "0." {
+		return "under 0.001% " + direction
+	}
+	return strings.TrimSuffix(text, ".") + "% " + direction
 }
 
 // PricesChanged warns when the active currency changes, when a rate changes by a

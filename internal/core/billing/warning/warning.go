@@ -26,6 +26,8 @@ const (
 	ReasonLargeDiscount            Reason = "LargeDiscount"
 	ReasonMarginLostToRounding     Reason = "MarginLostToRounding"
 	ReasonRateRoundedToZero        Reason = "RateRoundedToZero"
+	ReasonRateRounded              Reason = "RateRounded"
+	ReasonDuplicateMeter           Reason = "DuplicateMeter"
 	ReasonExamplePrices            Reason = "ExamplePrices"
 	ReasonFeeCurrencyMismatch      Reason = "FeeCurrencyMismatch"
 	ReasonIdleWithoutMeter         Reason = "IdleWithoutMeter"

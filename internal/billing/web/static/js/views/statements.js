@@ -181,7 +181,7 @@ function paper(s) {
       rows: s.credits,
       plain: true,
       columns: [
-        { title: 'Prepaid credit', cell: (c) => [c.id, c.until && h('small', {}, `Until ${periodName(c.until)}`)] },
+        { title: 'Prepaid credit', cell: (c) => [c.id, c.recurring && h('small', {}, 'Each month'), c.until && h('small', {}, `Until ${periodName(c.until)}`)] },
         { title: 'Granted', kind: 'number', cell: (c) => figure({ [s.currency]: c.grantedMicros }) },
         s.credits.some((c) => c.expiredMicros) && { title: 'Expired', kind: 'number', cell: (c) => figure({ [s.currency]: c.expiredMicros ?? '0' }) },
         { title: 'Left', kind: 'number', cell: (c) => figure({ [s.currency]: c.leftMicros }) },
