@@ -84,6 +84,11 @@ func Build(ctx context.Context, s *store.Snapshot, q Request) (Report, error) {
 			r.Charges[i].Steps = stepsOf(c, s.Scope)
 		}
 	}
+	if q.Meter == "" {
+		if err := r.addPlatform(ctx, s); err != nil {
+			return Report{}, err
+		}
+	}
 	err = r.addUsageNotes(ctx, s, q.Meter)
 	return r, err
 }

@@ -29,6 +29,11 @@ type Report struct {
 	Terms          []MonthlyTerms `json:"terms,omitempty"`
 	TermsEstimated bool           `json:"termsEstimated,omitempty"`
 
+	// These too are set only for a month, and only without a selected meter.
+	CloudCosts        []CloudCost  `json:"cloudCosts,omitempty"`
+	SharedCosts       []SharedCost `json:"sharedCosts,omitempty"`
+	PlatformEstimated bool         `json:"platformEstimated,omitempty"`
+
 	Holders int `json:"-"` // How many Subscriptions have had the requested name.
 }
 

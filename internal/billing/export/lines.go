@@ -84,7 +84,7 @@ func (l *ledger) match(r *resource, e *focus.Entries) error {
 		if a := &e.Adjustments[i]; a.Kind.PerAccount() {
 			l.assign(l.shared, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, term: a.TermID})
 		} else {
-			l.assign(own, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, meter: a.Meter})
+			l.assign(own, &a.Entry, lineKey{kind: a.Kind, adjustment: a.ID, meter: a.Meter, term: a.TermID})
 		}
 	}
 	e.Roundings = l.roundings(r)

@@ -53,7 +53,7 @@ func (l *Loader) openMonths(ctx context.Context, first, end, minimumsEnd bill.Mo
 // platformMonths returns the months from first to before end in which a Subscription can pay
 // cloud or shared costs.
 func (l *Loader) platformMonths(ctx context.Context, first, end bill.Month) (months []bill.Month, _ error) {
-	if len(l.sharedCosts)+len(l.cloudPayers) == 0 {
+	if !l.HasPlatform() {
 		return nil, nil
 	}
 	parties, err := l.clusterParties(ctx)
@@ -101,7 +101,7 @@ func (l *Loader) billsWithoutCharges(ctx context.Context, month bill.Month) (boo
 		minimum := h.In(month).Minimum
 		return minimum != nil && minimum.Contains(month)
 	}
-	if !slices.ContainsFunc(l.histories, hasMinimum) && len(l.sharedCosts)+len(l.cloudPayers) == 0 {
+	if !slices.ContainsFunc(l.histories, hasMinimum) && !l.HasPlatform() {
 		return false, nil
 	}
 	// With l, the month's conflicts would block the close of a later one.

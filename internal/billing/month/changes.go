@@ -23,6 +23,8 @@ type changedMonth struct {
 
 	late     bool // It has late charges.
 	adjusted bool // It has another change of its own.
+	cloud    bool // It has a new delivery of a cloud's bill.
+	others   bool // It has changes besides those deliveries.
 }
 
 // changedMonths are oldest first.
@@ -58,7 +60,7 @@ func (l *Loader) changedMonths(ctx context.Context) (*changedMonths, error) {
 		return nil, err
 	}
 	for _, month := range linked {
-		if err := l.addChanged(ctx, changed, changedMonth{month: month}); err != nil {
+		if err := l.addChanged(ctx, changed, changedMonth{month: month, others: true}); err != nil {
 			return nil, err
 		}
 	}
@@ -93,12 +95,14 @@ func (l *Loader) readChanges(ctx context.Context) ([]changedMonth, error) {
 	type row struct {
 		Month bill.Month
 		Idle  bool
+		Cloud bool
 	}
 	byMonth := map[bill.Month]changedMonth{}
 	cluster := l.snapshot.Cluster()
-	q := cluster.Query("the changed months", sqlFile("changed_months"), pgx.NamedArgs{"last": last.Start(), "cloud": len(l.cloudPayers)+len(l.sharedCosts) > 0})
+	q := cluster.Query("the changed months", sqlFile("changed_months"), pgx.NamedArgs{"last": last.Start(), "cloud": l.HasPlatform()})
 	err := postgres.Each(ctx, cluster.Tx, q, func(r *row) error {
-		byMonth[r.Month] = changedMonth{month: r.Month, idle: r.Idle || byMonth[r.Month].idle, adjusted: true}
+		m := byMonth[r.Month]
+		byMonth[r.Month] = changedMonth{month: r.Month, idle: r.Idle || m.idle, adjusted: true, cloud: r.Cloud || m.cloud, others: !r.Cloud || m.others}
 		return nil
 	})
 	if err != nil {
@@ -110,7 +114,8 @@ func (l *Loader) readChanges(ctx context.Context) ([]changedMonth, error) {
 	}
 	for _, hours := range late {
 		for month := bill.MonthOf(hours.FirstHour); month <= bill.MonthOf(hours.LastHour); month = month.Next() {
-			byMonth[month] = changedMonth{month: month, idle: true, late: true, adjusted: byMonth[month].adjusted}
+			m := byMonth[month]
+			byMonth[month] = changedMonth{month: month, idle: true, late: true, adjusted: m.adjusted, cloud: m.cloud, others: true}
 		}
 	}
 	return slices.Collect(maps.Values(byMonth)), nil

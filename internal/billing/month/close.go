@@ -40,6 +40,8 @@ type Closed struct {
 	// again, because retention has dropped their charges.
 	DroppedIdle, DroppedContracts []bill.Month
 
+	DroppedCloud []CloudChange // Those of such months that follow from a cloud's bill.
+
 	// Moves are the changes of a namespace's account that change what the month costs.
 	Moves []settlement.CostlyMove
 
@@ -98,11 +100,12 @@ func (l *Loader) loadClosing(ctx context.Context, c Closing, v view) (months []s
 		if sharesIdle && dropped.idle {
 			closed.DroppedIdle = append(closed.DroppedIdle, dropped.month)
 		}
-		if l.hasContracts {
+		if l.hasContracts && dropped.others {
 			closed.DroppedContracts = append(closed.DroppedContracts, dropped.month)
 		}
 	}
-	return months, closed, nil
+	closed.DroppedCloud, err = l.droppedCloudChanges(ctx)
+	return months, closed, err
 }
 
 // Recorded settles again the months that the close of [Options.AsOf] settled, from the inputs

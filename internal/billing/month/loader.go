@@ -2,6 +2,7 @@ package month
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -26,6 +27,10 @@ type Options struct {
 	// NAMESPACE/NAME: their pricing, and which of them share idle cost.
 	ProposedTerms   map[string]contract.Pricing
 	ProposedSharing []string
+
+	// ProposedCloud has the factor for cloud costs of the same Offerings, in thousandths, or zero
+	// for one that bills none. Only [Loader.WhatIf] applies it.
+	ProposedCloud map[string]int64
 }
 
 // A Loader loads the months of one Snapshot. It reads each table once, when first needed. In a
@@ -75,7 +80,8 @@ func NewLoader(ctx context.Context, s *store.Snapshot, o Options) (*Loader, erro
 	if err != nil {
 		return nil, err
 	}
-	l.hasContracts = stored.Terms || stored.Platform || !l.catalog.Empty()
+	proposesCloud := slices.ContainsFunc(slices.Collect(maps.Values(o.ProposedCloud)), func(factor int64) bool { return factor != 0 })
+	l.hasContracts = stored.Terms || stored.Platform || !l.catalog.Empty() || proposesCloud
 	if !l.hasContracts {
 		return l, nil
 	}
@@ -88,7 +94,7 @@ func NewLoader(ctx context.Context, s *store.Snapshot, o Options) (*Loader, erro
 	if l.sharedCosts, err = s.SharedCosts(ctx); err != nil {
 		return nil, err
 	}
-	if l.cloudPayers, err = s.CloudSubscriptions(ctx); err != nil {
+	if l.cloudPayers, err = s.CloudSubscriptions(ctx, nil); err != nil {
 		return nil, err
 	}
 	return l, nil
@@ -119,7 +125,7 @@ func (l *Loader) readContracts(ctx context.Context) (err error) {
 func (l *Loader) Closes() store.Closes { return l.closes }
 
 // HasContracts reports whether the cluster has ever had an account, monthly terms, a SharedCost or an
-// Offering with cloud costs, or the proposal has monthly terms. See also [Options.TermsOnly].
+// Offering with cloud costs, or the proposal has such terms or costs. See also [Options.TermsOnly].
 func (l *Loader) HasContracts() bool { return l.hasContracts }
 
 // Subscriptions select what a month is loaded for.

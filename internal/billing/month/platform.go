@@ -30,6 +30,9 @@ func (l *Loader) Platform(ctx context.Context, month bill.Month) (contract.Platf
 	return l.loadPlatform(ctx, platformRequest{month: month, recorded: recorded.Platform, layers: layers, allCloud: true}, view{})
 }
 
+// HasPlatform reports whether the cluster has ever had a SharedCost or a Subscription with cloud costs.
+func (l *Loader) HasPlatform() bool { return len(l.sharedCosts)+len(l.cloudPayers) > 0 }
+
 // SharedCosts returns the histories of the cluster's SharedCosts.
 func (l *Loader) SharedCosts() contract.SharedCosts { return l.sharedCosts }
 
@@ -45,6 +48,9 @@ type platformRequest struct {
 	// charges are those of the whole cluster. If nil, they are read. proposed is added to them.
 	charges  []store.ChargeSum
 	proposed []settlement.Line
+
+	// proposedCloud applies the proposal's Offerings to the cloud costs.
+	proposedCloud bool
 }
 
 // loadPlatform returns a month's cloud costs and pools. A closed month keeps its weights and
@@ -58,10 +64,16 @@ func (l *Loader) loadPlatform(ctx context.Context, r platformRequest, v view) (p
 	} else if p.Shared, err = l.openPools(ctx, r, v); err != nil {
 		return p, err
 	}
-	if !r.allCloud && len(l.cloudPayers) == 0 && p.CloudPool() == nil {
+	payers := l.cloudPayers
+	if r.proposedCloud {
+		if payers, err = l.snapshot.CloudSubscriptions(ctx, l.options.ProposedCloud); err != nil {
+			return p, err
+		}
+	}
+	if !r.allCloud && len(payers) == 0 && p.CloudPool() == nil {
 		return p, nil
 	}
-	cloud, err := l.loadCloud(ctx, r, v)
+	cloud, err := l.loadCloud(ctx, r, v, payers)
 	if err != nil {
 		return p, err
 	}
@@ -69,7 +81,7 @@ func (l *Loader) loadPlatform(ctx context.Context, r platformRequest, v view) (p
 }
 
 // loadCloud returns nil if the month has no delivery.
-func (l *Loader) loadCloud(ctx context.Context, r platformRequest, v view) (_ *cloudbill.Record, err error) {
+func (l *Loader) loadCloud(ctx context.Context, r platformRequest, v view, payers []cloudbill.Version) (_ *cloudbill.Record, err error) {
 	deliveries, read := l.deliveries[r.month]
 	if !read {
 		if deliveries, err = l.snapshot.CloudDeliveries(ctx, r.month); err != nil {
@@ -89,7 +101,7 @@ func (l *Loader) loadCloud(ctx context.Context, r platformRequest, v view) (_ *c
 	if currency == bill.UnknownCurrency {
 		currency = cmp.Or(l.assumedCurrency(r.month, v), currency)
 	}
-	record, err := cloudbill.Attribute(r.month, deliveries, l.cloudPayers, currency)
+	record, err := cloudbill.Attribute(r.month, deliveries, payers, currency)
 	return &record, err
 }
 
@@ -163,4 +175,37 @@ func (l *Loader) clusterParties(ctx context.Context) (_ *contract.Parties, err e
 		l.allParties, err = l.queryParties(ctx, l.snapshot.Cluster())
 	}
 	return l.allParties, err
+}
+
+// A CloudChange is what later deliveries add to the cloud costs and shares that were booked for a month.
+type CloudChange struct {
+	Month      bill.Month
+	Difference bill.Sums
+}
+
+// droppedCloudChanges returns those of the changed months that cannot be settled again.
+func (l *Loader) droppedCloudChanges(ctx context.Context) (changes []CloudChange, _ error) {
+	for _, dropped := range l.changed.dropped {
+		if !dropped.cloud {
+			continue
+		}
+		m, err := l.load(ctx, request{month: dropped.month, contract: true, charges: []store.ChargeSum{}}, view{})
+		if err != nil {
+			return nil, err
+		}
+		result, err := settlement.Settle(nil, m)
+		if err != nil {
+			return nil, err
+		}
+		change := CloudChange{Month: dropped.month}
+		for _, line := range slices.Concat(ofKind(result.Lines, bill.KindCloud), ofKind(result.Lines, bill.KindShared)) {
+			if err := change.Difference.Add(line.Currency, bill.Micros(line.Amount)); err != nil {
+				return nil, err
+			}
+		}
+		if len(change.Difference) > 0 {
+			changes = append(changes, change)
+		}
+	}
+	return changes, nil
 }

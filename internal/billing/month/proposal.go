@@ -37,8 +37,8 @@ type Change struct {
 // the proposal changes in the draws of later closed months.
 func (l *Loader) WhatIf(ctx context.Context, month bill.Month, subs Subscriptions, p Proposal) (Comparison, error) {
 	v := view{Subscriptions: subs, history: asCharged}
-	before, after, err := l.compare(ctx, request{month: month, idle: true, contract: true}, v, func(m settlement.Month) settlement.Month {
-		return l.withContract(l.withIdle(m, subs, p), p)
+	before, after, err := l.compare(ctx, request{month: month, idle: true, contract: true}, v, func(m settlement.Month) (settlement.Month, error) {
+		return l.withPlatform(ctx, l.withContract(l.withIdle(m, subs, p), p), p, v)
 	})
 	if err != nil {
 		return Comparison{}, err
@@ -63,8 +63,8 @@ func allDue(r settlement.Result) []settlement.Line {
 
 // IdleChange returns what a re-rating adds to the Subscriptions' idle shares as they stand.
 func (l *Loader) IdleChange(ctx context.Context, month bill.Month, subs Subscriptions, p Proposal) (Change, error) {
-	before, after, err := l.compare(ctx, request{month: month, idle: true}, view{Subscriptions: subs}, func(m settlement.Month) settlement.Month {
-		return l.withIdle(m, subs, p)
+	before, after, err := l.compare(ctx, request{month: month, idle: true}, view{Subscriptions: subs}, func(m settlement.Month) (settlement.Month, error) {
+		return l.withIdle(m, subs, p), nil
 	})
 	if err != nil {
 		return Change{}, err
@@ -95,8 +95,8 @@ func (l *Loader) ContractChange(ctx context.Context, month bill.Month, p Proposa
 		}
 	}
 	// The idle shares of a closed month are booked.
-	before, after, err := l.compare(ctx, request{month: month, idle: !closed, contract: true}, v, func(m settlement.Month) settlement.Month {
-		return l.withContract(m, p)
+	before, after, err := l.compare(ctx, request{month: month, idle: !closed, contract: true}, v, func(m settlement.Month) (settlement.Month, error) {
+		return l.withPlatform(ctx, l.withContract(m, p), p, v)
 	})
 	if err != nil {
 		return nil, err
@@ -131,7 +131,7 @@ func (l *Loader) FirstWithOtherTerms(ctx context.Context, month bill.Month, laye
 
 // compare settles a month, and the closed ones that share a credit with it, without and with a change.
 func (l *Loader) compare(
-	ctx context.Context, r request, v view, change func(settlement.Month) settlement.Month,
+	ctx context.Context, r request, v view, change func(settlement.Month) (settlement.Month, error),
 ) (before, after settlement.Result, err error) {
 	original, err := l.load(ctx, r, v)
 	if err != nil {
@@ -142,7 +142,9 @@ func (l *Loader) compare(
 		return before, after, err
 	}
 	proposed := slices.Clone(months)
-	proposed[0] = change(original)
+	if proposed[0], err = change(original); err != nil {
+		return before, after, err
+	}
 	if before, err = settlement.Settle(nil, months...); err != nil {
 		return before, after, err
 	}
@@ -176,6 +178,26 @@ func (l *Loader) withContract(m settlement.Month, p Proposal) settlement.Month {
 	}
 	m.Contract.Terms = m.Contract.Terms.WithProposal(p.Layer)
 	return m
+}
+
+// withPlatform gives the result of withContract the cloud costs and pools that it has under the
+// proposal. The pools stay as they are if the view selects only some Subscriptions, because the
+// proposal then lacks the lines of the others.
+func (l *Loader) withPlatform(ctx context.Context, m settlement.Month, p Proposal, v view) (settlement.Month, error) {
+	if m.Contract == nil {
+		return m, nil
+	}
+	stored, err := l.readReratings(ctx, m.Month, v.history)
+	if err != nil {
+		return m, err
+	}
+	r := platformRequest{month: m.Month, recorded: m.Contract.Platform, proposedCloud: v.history == asCharged}
+	r.layers, _ = stored.inEffect(nil)
+	if v.UIDs == nil {
+		r.layers = append(r.layers, p.Layer)
+		r.proposed = p.Lines
+	}
+	return m, l.setPlatform(ctx, m.Contract, r, v)
 }
 
 func missingHours(r settlement.Result) []time.Time {

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 
@@ -79,6 +80,14 @@ func RecordedTerms(row postgres.RecordedOffering) (charge.Terms, error) {
 		return charge.Terms{}, err
 	}
 	return Terms(spec.Pricing)
+}
+
+// CloudFactor returns an Offering's factor for cloud costs in thousandths, or zero if it bills none.
+func CloudFactor(p v1alpha1.Pricing) int64 {
+	if p.CloudCosts == nil {
+		return 0
+	}
+	return *cmp.Or(p.CloudCosts.FactorMilli, new(int64(1000)))
 }
 
 // Sources converts usage sources, omitting those that billing ignores.

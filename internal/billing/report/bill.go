@@ -28,8 +28,8 @@ type Summary struct {
 	// Forecast is the expected total of the whole month. It is nil unless requested.
 	Forecast *bill.Sums `json:"forecast,omitempty"`
 
-	// Estimated is the part of Total that closing the month would book: idle shares,
-	// monthly terms, discounts, shortfalls and prepaid credits.
+	// Estimated is the part of Total that closing the month would book: the lines of all
+	// computed kinds.
 	Estimated bill.Sums `json:"estimated,omitempty"`
 
 	// Corrections is the part of Total that concerns a month before the one that bills it.
@@ -38,8 +38,11 @@ type Summary struct {
 	// IdlePending is true if closing the month will book shares of idle cost.
 	IdlePending bool `json:"idlePending,omitempty"`
 
-	// ContractsPending is the same for monthly terms, discounts, shortfalls and prepaid credits.
+	// ContractsPending is the same for monthly terms and the terms of accounts.
 	ContractsPending bool `json:"contractsPending,omitempty"`
+
+	// PlatformPending is the same for cloud costs and shared costs.
+	PlatformPending bool `json:"platformPending,omitempty"`
 
 	Customers []Customer `json:"customers,omitempty"` // Set if the bill is by account or has a forecast.
 }
@@ -51,7 +54,9 @@ func (s *Summary) Add(e bill.Entry, provisional bill.Micros) error {
 	}
 	if e.Estimated {
 		s.IdlePending = s.IdlePending || e.Kind == bill.KindIdle
-		s.ContractsPending = s.ContractsPending || e.Kind.Contractual()
+		ofPlatform := e.Definition().Cause == bill.PlatformCost
+		s.PlatformPending = s.PlatformPending || ofPlatform
+		s.ContractsPending = s.ContractsPending || e.Kind.Contractual() && !ofPlatform
 		if err := s.Estimated.Add(e.Currency, e.Amount); err != nil {
 			return err
 		}

@@ -107,6 +107,9 @@ func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []char
 	}
 	d.warnOfDroppedIdle(settled.DroppedIdle)
 	d.checkContracts(settled)
+	if err := d.checkPlatform(settled); err != nil {
+		return err
+	}
 	if err := d.warnOfLongFees(ctx, snap, settled.Lines); err != nil {
 		return err
 	}

@@ -183,7 +183,7 @@ func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []set
 	case len(lines) == 0 && len(corrected.Idle) > 0:
 		r.deferred = true
 		r.warn(fmt.Sprintf("these prices change only idle shares, which are not booked yet; run this again when %s is closed", r.Month))
-	case len(lines) == 0 && len(terms) > 0:
+	case len(lines) == 0 && len(terms) > 0 && !slices.ContainsFunc(terms, isShare): // A close fixes the pools.
 		r.deferred = true
 		r.warn(fmt.Sprintf("these prices change only monthly terms, which are not booked yet; run this again when %s is closed", r.Month))
 	default:
@@ -199,6 +199,8 @@ func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []set
 	}
 	return rows, nil
 }
+
+func isShare(l settlement.Line) bool { return l.Kind == bill.KindShared }
 
 func sumLines(lines []settlement.Line) (sums bill.Sums, _ error) {
 	for _, l := range lines {

@@ -37,9 +37,11 @@ func (s *Snapshot) CloudDeliveries(ctx context.Context, month bill.Month) ([]clo
 }
 
 // CloudSubscriptions returns the versions of the Subscriptions whose Offering bills cloud costs,
-// oldest first. It ignores the scope.
-func (s *Snapshot) CloudSubscriptions(ctx context.Context) ([]cloudbill.Version, error) {
-	return postgres.All[cloudbill.Version](ctx, s.Tx, s.Query("the Subscriptions with cloud costs", sqlFile("cloud_subscriptions"), nil))
+// oldest first. proposed replaces the factors of Offerings, by NAMESPACE/NAME; zero bills none.
+// It ignores the scope.
+func (s *Snapshot) CloudSubscriptions(ctx context.Context, proposed map[string]int64) ([]cloudbill.Version, error) {
+	q := s.Query("the Subscriptions with cloud costs", sqlFile("cloud_subscriptions"), pgx.NamedArgs{"proposed": proposed})
+	return postgres.All[cloudbill.Version](ctx, s.Tx, q)
 }
 
 // BillingCurrency returns the currency of the PriceBook at the end of a month, or

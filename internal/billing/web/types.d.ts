@@ -36,6 +36,7 @@ interface Summary extends Interval {
   estimated?: Sums;
   idlePending?: boolean;
   contractsPending?: boolean;
+  platformPending?: boolean;
   customers?: { account: string; name?: string; budget?: Budget }[];
 }
 
@@ -185,6 +186,34 @@ interface Explanation {
   idleShares: IdleShare[];
   terms?: MonthlyTerms[];
   termsEstimated?: boolean;
+  cloudCosts?: CloudCost[];
+  sharedCosts?: SharedCost[];
+  platformEstimated?: boolean;
+}
+
+interface CloudCost {
+  namespace: string;
+  service: string;
+  currency: string;
+  amountMicros: string;
+  costMicros?: string;
+}
+
+interface SharedCost {
+  name: string;
+  displayName?: string;
+  currency: string;
+  amountMicros: string;
+  division?: Division;
+}
+
+interface Division {
+  poolMicros: string;
+  split: string;
+  meter?: string;
+  weight: string;
+  totalWeight: string;
+  subscriptions: number;
 }
 
 interface MonthlyTerms {

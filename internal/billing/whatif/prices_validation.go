@@ -19,6 +19,9 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
+// maxCloudFactor is the limit in the Offering's CRD.
+const maxCloudFactor = 1_000_000
+
 // These patterns and the checks below repeat the validation of the CRDs, because a
 // price file never passes an API server.
 var (
@@ -158,6 +161,9 @@ func (p *Prices) addOffering(object []byte) error {
 func validatePricing(p v1alpha1.Pricing) error {
 	if fee := p.SubscriptionFee; fee != nil && fee.Currency != "" && !currencyCode.MatchString(fee.Currency) {
 		return fmt.Errorf("subscriptionFee.currency must be three capital letters, such as EUR, not %.60q", fee.Currency)
+	}
+	if factor := objects.CloudFactor(p); p.CloudCosts != nil && (factor < 1 || factor > maxCloudFactor) {
+		return fmt.Errorf("cloudCosts.factorMilli must be from 1 to %d, such as 1100, not %d", maxCloudFactor, factor)
 	}
 	for i, declared := range p.ResourcePricing {
 		if !meter.Known(meter.Name(declared.Name)) {

@@ -118,7 +118,11 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 		return Corrected{}, err
 	}
 	result.Idle = idle.Lines
-	result.Warnings = append(result.Warnings, missingIdleWarning(idle.Missing)...)
+	factors, err := r.cloudFactorWarnings(ctx, c.Prices)
+	if err != nil {
+		return Corrected{}, err
+	}
+	result.Warnings = slices.Concat(result.Warnings, missingIdleWarning(idle.Missing), factors)
 	return result, nil
 }
 

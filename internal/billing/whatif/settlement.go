@@ -4,17 +4,23 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/month"
+	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
-// LoaderOptions returns the options of a [month.Loader] that knows the monthly terms of the prices.
+// LoaderOptions returns the options of a [month.Loader] that knows the monthly terms and cloud costs
+// of the prices.
 func (p *Prices) LoaderOptions() (month.Options, error) {
-	var o month.Options
+	o := month.Options{ProposedCloud: map[string]int64{}}
+	for name, pricing := range p.Offerings {
+		o.ProposedCloud[name] = objects.CloudFactor(pricing)
+	}
 	text, err := json.Marshal(p.Offerings)
 	if err != nil {
 		return o, fmt.Errorf("cannot read the monthly terms: %w", err)
@@ -62,7 +68,11 @@ func (r *repricer) addSettlement(ctx context.Context, period bill.Month) (warnin
 	if err := r.addLines(r.after, settled.After); err != nil {
 		return nil, err
 	}
-	return missingIdleWarning(settled.Missing), nil
+	warnings = missingIdleWarning(settled.Missing)
+	if r.uids != nil && !r.loader.Closes().Closed(period) && len(r.loader.SharedCosts().In(period)) > 0 {
+		warnings = append(warnings, "shared costs are divided as before; only what-if for the whole cluster shows how the shares would change")
+	}
+	return warnings, nil
 }
 
 // addLines adds the selected lines. As on a bill, only the whole cluster has those of accounts.
@@ -84,6 +94,28 @@ func (r *repricer) addLines(to *bill.Grouping, lines []settlement.Line) error {
 		}
 	}
 	return nil
+}
+
+// cloudFactorWarnings names the Offerings whose factor for cloud costs the prices would change. A
+// re-rating sets the prices of charges, and leaves that factor as it is.
+func (r *repricer) cloudFactorWarnings(ctx context.Context, prices Prices) (warnings []string, _ error) {
+	stored, err := r.snapshot.CloudSubscriptions(ctx, nil)
+	if err != nil {
+		return nil, err
+	}
+	factors := map[string]int64{}
+	for _, v := range stored {
+		factors[v.UID] = v.FactorMilli
+	}
+	for _, v := range r.properties {
+		pricing, listed := prices.Offerings[v.Offering]
+		if listed && pricing.CloudCosts != nil && objects.CloudFactor(pricing) != factors[v.UID] {
+			warnings = append(warnings, fmt.Sprintf(
+				"the Offering %s has other cloudCosts, which a re-rating does not change; see the difference with what-if, and book it with adjust", v.Offering))
+		}
+	}
+	slices.Sort(warnings)
+	return slices.Compact(warnings), nil
 }
 
 func missingIdleWarning(hours []time.Time) []string {

@@ -83,6 +83,9 @@ func (r *repricer) compare(ctx context.Context, q Request) (warnings []string, e
 		r.countsQuantities = false
 		warnings = append(warnings, "idle shares are not included; only what-if for a whole month shows how they would change")
 	}
+	if r.loader.HasPlatform() {
+		warnings = append(warnings, "cloud costs and shared costs are not included; only what-if for a whole month has them")
+	}
 	if r.loader.HasContracts() {
 		warnings = append(warnings, "monthly terms and contracts are not included; only what-if for a whole month applies them")
 	}

@@ -315,11 +315,15 @@ func bookingTime(s report.Summary) string {
 }
 
 func estimated(s report.Summary) string {
-	switch {
-	case !s.ContractsPending:
-		return "idle shares"
-	case s.IdlePending:
-		return "idle shares and contract terms"
+	var parts []string
+	if s.IdlePending {
+		parts = append(parts, "idle shares")
 	}
-	return "contract terms"
+	if s.ContractsPending {
+		parts = append(parts, "contract terms")
+	}
+	if s.PlatformPending {
+		parts = append(parts, "cloud or shared costs")
+	}
+	return strings.Join(parts, " and ")
 }

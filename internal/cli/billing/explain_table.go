@@ -38,6 +38,7 @@ func writeExplanation(w io.Writer, r explain.Report) {
 		writeChargesBy(w, r, "HOUR", "2006-01-02T15")
 	}
 	writeTerms(w, r.Terms, r.TermsEstimated)
+	writePlatform(w, r)
 }
 
 func explanationNotes(r explain.Report) []string {

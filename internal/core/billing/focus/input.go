@@ -86,5 +86,5 @@ type Adjustment struct {
 
 	Kind       bill.Kind
 	ID, Reason string
-	TermID     string // Of a discount or a prepaid credit.
+	TermID     string // See [bill.OfTerm].
 }

@@ -103,7 +103,7 @@ func integers[T any](items []T, weight func(T) decimal.Decimal) []*big.Int {
 		needed, _ := weight(item).Rat().FloatPrec() // It is exact for a decimal.
 		places = max(places, needed)
 	}
-	scale := decimal.FromBig(big.NewInt(1), int32(places)) //nolint:gosec // The exponent of a Decimal has 32 bits.
+	scale := decimal.FromBig(new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(places)), nil), 0)
 	whole := make([]*big.Int, len(items))
 	for i, item := range items {
 		whole[i] = weight(item).Mul(scale).Rat().Num()

@@ -13,6 +13,7 @@ import { table } from '../table.js';
 import { ACCRUAL, card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
 import { FORECAST_METHOD } from './budgets.js';
 import { computation, idleShares } from './computation.js';
+import { cloudCosts, sharedCosts } from './platform.js';
 import { monthlyTerms } from './settlement.js';
 
 const FEE = 'subscription';
@@ -79,6 +80,8 @@ async function explanation(subscription, period, meter, offer) {
     report.idleShares.length > 0 && idleShares(report.idleShares),
     charges(report, period, meter, days),
     monthlyTerms(report.terms ?? [], !!report.termsEstimated),
+    cloudCosts(report.cloudCosts ?? [], !!report.platformEstimated),
+    sharedCosts(report.sharedCosts ?? [], !!report.platformEstimated),
     hasForecast && forecast(own),
   ];
 }

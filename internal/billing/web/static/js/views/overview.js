@@ -145,7 +145,7 @@ async function rangeTiles(bill, period) {
 }
 
 /** @param {Bill} bill */
-const estimates = (bill) => [bill.idlePending && 'shares of idle capacity', bill.contractsPending && 'contract terms'].filter(Boolean).join(' and ');
+const estimates = (bill) => [bill.idlePending && 'shares of idle capacity', bill.contractsPending && 'contract terms', bill.platformPending && 'cloud or shared costs'].filter(Boolean).join(' and ');
 
 /** Compares in words. @param {Sums} after @param {Sums} before @param {string} name */
 function relative(after, before, name) {

@@ -1,0 +1,114 @@
+package statements
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/provider-finops/provider-finops/internal/billing/month"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/pool"
+)
+
+const (
+	// ReasonExchangeRateMissing is a blocker: a cloud's bill has a currency without a rate.
+	ReasonExchangeRateMissing = "ExchangeRateMissing"
+
+	// ReasonSharedCostNotRecovered is a warning: a pool has no recipient.
+	ReasonSharedCostNotRecovered = "SharedCostNotRecovered"
+
+	// ReasonCloudCostsContested is a warning: several Subscriptions could pay the cloud costs of a namespace.
+	ReasonCloudCostsContested = "CloudCostsContested"
+)
+
+// checkPlatform reports the cloud costs and shared costs that the close cannot bill as intended.
+func (d *draft) checkPlatform(settled month.Closed) error {
+	for _, c := range settled.Contracts {
+		concerned := c.Record.Period.Month()
+		if err := d.checkExchangeRates(concerned, c.Record.Platform); err != nil {
+			return err
+		}
+		if concerned == d.Month {
+			d.checkPools(c.Record.Shared)
+			d.warnOfContested(c.Record.Cloud)
+		}
+	}
+	for _, h := range d.loader.SharedCosts() {
+		if h.Outdated(d.Month) {
+			d.warnings = append(d.warnings, bill.Blocker{
+				Reason: ReasonTermsChanged, Subject: h[0].Name,
+				Message: "The SharedCost was edited or deleted after the month ended, so the month keeps it as it was. " +
+					"To apply the current spec, annotate it with " + d.appliesFrom() + " before the close, or add a suffix such as /2 if it has that value already.",
+			})
+		}
+	}
+	for _, dropped := range settled.DroppedCloud {
+		d.blockf(bill.ReasonDataDropped, dropped.Month.String(), "The cloud's bill of this closed month has changed, but retention has dropped its charges, "+
+			"so the difference of %s cannot be billed. Book it with adjust.", describeSums(dropped.Difference))
+	}
+	return nil
+}
+
+// checkExchangeRates blocks the close while cloud costs have no rate. In a closed month, only
+// those count that somebody would pay, because a new source can bring many earlier months.
+func (d *draft) checkExchangeRates(concerned bill.Month, p contract.Platform) error {
+	var unconverted bill.Sums
+	for _, item := range p.Cloud.Of(cloudbill.Unconverted) {
+		if concerned != d.Month && item.UID == "" && p.CloudPool() == nil {
+			continue
+		}
+		if err := unconverted.Add(item.Currency, max(item.Cost, -item.Cost)); err != nil {
+			return err
+		}
+	}
+	for _, currency := range bill.Currencies(unconverted) {
+		d.blockf(ReasonExchangeRateMissing, currency, "The cloud's bill of %s has amounts in %s, and no rate converts them into %s. "+
+			"Add one to the CostJob's exchangeRates, such as {currency: %[2]s, rate: \"0.92\", from: %[1]s}, or import the bill with --exchange-rate.",
+			concerned, currency, p.Cloud.Currency)
+	}
+	return nil
+}
+
+func (d *draft) checkPools(pools []pool.Pool) {
+	for i := range pools {
+		p := &pools[i]
+		if p.Unrecovered() {
+			d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonSharedCostNotRecovered, Subject: p.Name, Message: describeUnrecovered(p)})
+		}
+		if len(p.Currencies) > 1 && len(p.Total) > 0 {
+			d.blockf(ReasonMixedCurrencies, p.Name, "The SharedCost is divided by cost, but its recipients pay in %s, which would be added without conversion. "+
+				"Use another split, or recipients of one currency.", strings.Join(p.Currencies, " and "))
+		}
+	}
+}
+
+func describeUnrecovered(p *pool.Pool) string {
+	cause := "no selected namespace has an active Subscription"
+	if p.Candidates > 0 && p.Split == pool.ByMeter {
+		cause = "no selected namespace was charged for " + string(p.Meter)
+	} else if p.Candidates > 0 {
+		cause = "no selected namespace has fees or usage"
+	}
+	return fmt.Sprintf("Nobody pays the pool of %s, because %s. Check spec.recipients and spec.split.", describeSums(p.Total), cause)
+}
+
+func (d *draft) warnOfContested(cloud *cloudbill.Record) {
+	if cloud == nil {
+		return
+	}
+	for _, namespace := range cloud.Contested {
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: ReasonCloudCostsContested, Subject: namespace,
+			Message: "Several Subscriptions with cloudCosts meter this namespace at once. The oldest pays its cloud costs; end the others, or narrow their usageSources.",
+		})
+	}
+}
+
+func describeSums(sums bill.Sums) string {
+	parts := make([]string, 0, len(sums))
+	for _, currency := range bill.Currencies(sums) {
+		parts = append(parts, sums[currency].Decimal()+" "+currency)
+	}
+	return strings.Join(parts, " and ")
+}
