@@ -14,6 +14,15 @@ type Plain struct {
 	Accounts []contract.History
 	Parties  *contract.Parties
 	Terms    *contract.Catalog
+
+	SharedCosts contract.SharedCosts
+
+	// Unbilled returns the cost of the unbilled usage of some namespaces in a month.
+	Unbilled func(month bill.Month, namespaces []string) (bill.Sums, error)
+
+	Currency    string // That of the PriceBook.
+	CloudBills  map[bill.Month][]cloudbill.Delivery
+	CloudPayers []cloudbill.Version
 }
 
 // Settle returns the charges with what the contracts add. As in a bill, that counts in the first
@@ -37,10 +46,42 @@ func (p Plain) Settle() (*Loader, settlement.Result, error) {
 		if month.Start().Before(p.Period.From) {
 			continue
 		}
+		record := membership.Record()
+		var err error
+		if record.Platform, err = p.platform(month, byMonth[month]); err != nil {
+			return nil, settlement.Result{}, err
+		}
+		for _, uid := range record.Payers() {
+			membership.AccountOf(uid)
+		}
 		months = append(months, settlement.Month{Month: month, Contract: &settlement.Contract{
-			Record: membership.Record(), Terms: p.Terms.Terms(membership, nil), Base: byMonth[month], Credits: &settlement.OtherDraws{},
+			Record: record, Terms: p.Terms.Terms(membership, nil), Base: byMonth[month], Credits: &settlement.OtherDraws{},
 		}})
 	}
 	result, err := settlement.Settle(p.Charges, months...)
 	return l, result, err
+}
+
+func (p Plain) platform(month bill.Month, charges []settlement.Line) (contract.Platform, error) {
+	pools, err := p.SharedCosts.Pools(month)
+	if err != nil {
+		return contract.Platform{}, err
+	}
+	for i := range pools {
+		if len(pools[i].Namespaces) == 0 {
+			continue
+		}
+		if pools[i].Total, err = p.Unbilled(month, pools[i].Namespaces); err != nil {
+			return contract.Platform{}, err
+		}
+	}
+	platform := contract.Platform{Shared: p.SharedCosts.Weigh(pools, month, p.Parties, settlement.Weights(charges))}
+	if len(p.CloudBills[month]) == 0 {
+		return platform, nil
+	}
+	cloud, err := cloudbill.Attribute(month, p.CloudBills[month], p.CloudPayers, p.Currency)
+	if err != nil {
+		return contract.Platform{}, err
+	}
+	return platform.WithCloud(&cloud)
 }

@@ -56,6 +56,9 @@ func (p Plain) Drafts(ctx context.Context) (all []statement.Statement, problems 
 			s.Preview = &statement.Preview{Period: part}
 			s.Describe()
 		}
+		if err := d.checkSettledPlatform(d.contracted.results); err != nil {
+			return nil, nil, err
+		}
 		d.checkAccounts()
 		d.checkCreditCurrencies()
 		all = append(all, d.statements...)

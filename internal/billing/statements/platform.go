@@ -24,15 +24,8 @@ const (
 
 // checkPlatform reports the cloud costs and shared costs that the close cannot bill as intended.
 func (d *draft) checkPlatform(settled month.Closed) error {
-	for _, c := range settled.Contracts {
-		concerned := c.Record.Period.Month()
-		if err := d.checkExchangeRates(concerned, c.Record.Platform); err != nil {
-			return err
-		}
-		if concerned == d.Month {
-			d.checkPools(c.Record.Shared)
-			d.warnOfContested(c.Record.Cloud)
-		}
+	if err := d.checkSettledPlatform(settled.Contracts); err != nil {
+		return err
 	}
 	for _, h := range d.loader.SharedCosts() {
 		if h.Outdated(d.Month) {
@@ -46,6 +39,21 @@ func (d *draft) checkPlatform(settled month.Closed) error {
 	for _, dropped := range settled.DroppedCloud {
 		d.blockf(bill.ReasonDataDropped, dropped.Month.String(), "The cloud's bill of this closed month has changed, but retention has dropped its charges, "+
 			"so the difference of %s cannot be billed. Book it with adjust.", describeSums(dropped.Difference))
+	}
+	return nil
+}
+
+func (d *draft) checkSettledPlatform(results []settlement.ContractResult) error {
+	for i := range results {
+		record := &results[i].Record
+		concerned := record.Period.Month()
+		if err := d.checkExchangeRates(concerned, record.Platform); err != nil {
+			return err
+		}
+		if concerned == d.Month {
+			d.checkPools(record.Shared)
+			d.warnOfContested(record.Cloud)
+		}
 	}
 	return nil
 }

@@ -1,0 +1,22 @@
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: catalogue
+---
+apiVersion: finops.stakater.com/v1alpha1
+kind: Offering
+metadata:
+  name: managed-small
+  namespace: catalogue
+spec:
+  pricing:
+    subscriptionFee: {priceMicros: 4000000000, currency: CHF, period: 1mo, tickAlignment: MonthBoundary, proration: Exact}
+---
+apiVersion: finops.stakater.com/v1alpha1
+kind: Offering
+metadata:
+  name: managed-large
+  namespace: catalogue
+spec:
+  pricing:
+    subscriptionFee: {priceMicros: 7500000000, currency: CHF, period: 1mo, tickAlignment: MonthBoundary, proration: Exact}
