@@ -16,16 +16,15 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/rerating"
 )
 
-// customPrices are the layers over an Offering's custom meters in some hours. Classes are
+// customPrices name the custom meters of an Offering that layers change in some hours. Classes are
 // known only from the usage, so their prices are looked up when they occur.
 type customPrices struct {
 	names  []meter.Name  // The meters and classes that are repriced.
 	meters charge.Meters // Their meters, without margins.
-	stack  rerating.Stack
 }
 
 func (in *inputs) newCustomPrices(stored *storedOffering, stack rerating.Stack, sources []meter.Name, hour time.Time) *customPrices {
-	c := &customPrices{stack: stack}
+	c := &customPrices{}
 	for _, name := range sources {
 		if meter.Known(name) || !stack.MayChange(hour, name, stored.name, stored.terms) {
 			continue
@@ -104,7 +103,7 @@ func (r *repricer) repriceCustom(ctx context.Context, p bill.Period, selected []
 // priceCustom adds the charges of one hour at the original and the proposed prices.
 func (r *repricer) priceCustom(c customRange, start time.Time, usage objects.CustomUsage) error {
 	o := c.offering
-	stack := c.offering.custom.stack
+	stack := c.version.subscription.stack // Others that share o can be covered for fewer hours.
 	r.noteAdded(c, start)
 	bySource := map[meter.Name][]charge.Usage{}
 	// A declared meter that no Offering charged may have no PriceBook for the hour.
