@@ -11,12 +11,28 @@ spec:
     # The pod's own cgroup, which has neither container nor image. It includes
     # all containers and survives their restarts.
     query: container_cpu_usage_seconds_total{namespace!="", pod!="", container="", image="", job=~"|kubelet|(kubernetes-nodes-|integrations/kubernetes/)?cadvisor"}
-    # The requests of running pods. The outer max counts a pod once while another replaces it.
+    # The sum of a pod's containers and sidecars, or its largest init container if that is more, while
+    # it runs or initializes. The outer max also counts a pod once while another replaces it.
     minimumQuery: |
-      max by (namespace, pod) (sum by (namespace, pod, uid) (
-        max by (namespace, pod, uid, container) (kube_pod_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
-        and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
-      ))
+      max by (namespace, pod) (
+        (
+          sum by (namespace, pod, uid) (max by (namespace, pod, uid, container) (
+            kube_pod_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+            or (
+              kube_pod_init_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+              and on (namespace, pod, uid, container) kube_pod_init_container_info{restart_policy="Always", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+            )
+          ))
+          or kube_pod_init_container_resource_requests{resource="cpu", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+        )
+        and on (namespace, pod, uid) (
+          kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+          or (
+            kube_pod_init_container_status_running{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+            and on (namespace, pod, uid) kube_pod_status_phase{phase="Pending", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+          )
+        )
+      )
     ignoreLabels: [replica] # Marks a Prometheus replica; prometheus_replica is always ignored.
     divisor: "3600"
     # Without cAdvisor or kube-state-metrics, the result is empty and hours are doubtful.
@@ -54,10 +70,25 @@ spec:
           "basis", "use", "", ""
         )
         or
-        max by (namespace, pod) (sum by (namespace, pod, uid) (
-          max by (namespace, pod, uid, container) (kube_pod_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"})
-          and on (namespace, pod, uid) kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
-        ))
+        max by (namespace, pod) (
+          (
+            sum by (namespace, pod, uid) (max by (namespace, pod, uid, container) (
+              kube_pod_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+              or (
+                kube_pod_init_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+                and on (namespace, pod, uid, container) kube_pod_init_container_info{restart_policy="Always", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+              )
+            ))
+            or kube_pod_init_container_resource_requests{resource="memory", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"}
+          )
+          and on (namespace, pod, uid) (
+            kube_pod_status_phase{phase="Running", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+            or (
+              kube_pod_init_container_status_running{job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+              and on (namespace, pod, uid) kube_pod_status_phase{phase="Pending", job=~"|(integrations/kubernetes/)?kube-state-metrics|kubernetes-service-endpoints"} == 1
+            )
+          )
+        )
       )
     divisor: "1073741824"
     healthQuery: |

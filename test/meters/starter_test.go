@@ -146,6 +146,81 @@ func TestFitNotes(t *testing.T) {
 	wantEach(t, plan.Missing, "no metric up for kube-state-metrics", `cluster is "eu", "us"`, "no metric up for cAdvisor", "storage is not measured", `"amd_com_gpu"`)
 }
 
+// initSeries has pods whose two containers request 1 core and 1 GiB each, and use nothing. An init
+// container requests as many GiB as cores.
+func initSeries() scraped {
+	var s scraped
+	s.state("up", "", always, 1)
+	s.add("up", kubelet, always, false, constant(1))
+	s.cgroup(podCgroup+"1 namespace=a pod=idle", -600, always, 0, 0)
+	never := span{always.to, always.to}
+	pod := func(name string, running span) {
+		labels := "namespace=a pod=" + name + " uid=" + name
+		s.state("kube_pod_status_phase", labels+" phase=Pending", span{always.from, running.from}, 1)
+		s.state("kube_pod_status_phase", labels+" phase=Running", running, 1)
+		for _, container := range []string{"a", "b"} {
+			s.state("kube_pod_container_resource_requests", labels+" resource=cpu container="+container, always, 1)
+			s.state("kube_pod_container_resource_requests", labels+" resource=memory container="+container, always, gib)
+		}
+	}
+	initContainer := func(pod, name, policy string, running span, amount float64) {
+		labels := "namespace=a pod=" + pod + " uid=" + pod + " container=" + name
+		s.state("kube_pod_init_container_resource_requests", labels+" resource=cpu", always, amount)
+		s.state("kube_pod_init_container_resource_requests", labels+" resource=memory", always, amount*gib)
+		s.state("kube_pod_init_container_status_running", labels, running, 1)
+		// A restart changes the id, and the old and the new series overlap for a minute.
+		s.state("kube_pod_init_container_info", labels+" container_id=1"+policy, span{always.from, 31}, 1)
+		s.state("kube_pod_init_container_info", labels+" container_id=2"+policy, span{30, always.to}, 1)
+	}
+	const sidecar = " restart_policy=Always"
+	pod("mesh", always)
+	initContainer("mesh", "istio-init", "", never, 1)
+	initContainer("mesh", "istio-proxy", sidecar, always, 0.5)
+	initContainer("mesh", "sql-proxy", sidecar, span{always.from, 20}, 0.25) // It keeps its request after a crash.
+	pod("migrate", always)
+	initContainer("migrate", "small", "", never, 3)
+	initContainer("migrate", "large", "", never, 5)
+	pod("download", span{45, always.to})
+	initContainer("download", "model", "", span{15, 45}, 1)
+	pod("rebooted", always)
+	initContainer("rebooted", "again", "", span{10, 20}, 1)
+	pod("unschedulable", never)
+	initContainer("unschedulable", "proxy", sidecar, never, 64)
+	pod("evicted", span{always.from, 30})
+	initContainer("evicted", "proxy", sidecar, always, 1) // Its node is gone, so its status stays.
+	return slices.DeleteFunc(s, func(series promtest.Series) bool { return len(series.Samples) < 2 })
+}
+
+// The full quantities follow the formula of KEP-753, by which the scheduler reserves resources.
+func TestRequestsOfInitContainers(t *testing.T) {
+	requests := func(differences quantities) quantities {
+		all := quantities{"a/mesh": r(11, 4), "a/migrate": r(5, 1), "a/download": r(2*45, 60), "a/rebooted": r(2, 1), "a/evicted": r(3*30, 60)}
+		maps.Copy(all, differences)
+		return all
+	}
+	for name, tc := range map[string]struct {
+		dropped string
+		want    quantities
+		notes   []string
+	}{
+		"AllMetrics": {dropped: "nothing", want: requests(nil)},
+		"NoInfo":     {dropped: "kube_pod_init_container_info", want: requests(quantities{"a/mesh": r(2, 1), "a/evicted": r(1, 1)}), notes: []string{"does not mark"}},
+		"NoStatus":   {dropped: "kube_pod_init_container_status", want: requests(quantities{"a/download": r(2*15, 60)})},
+		"NoRequests": {
+			dropped: "kube_pod_init_container_resource", notes: []string{"sidecars are not measured"},
+			want: requests(quantities{"a/mesh": r(2, 1), "a/migrate": r(2, 1), "a/evicted": r(1, 1)}),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			client := serve(t, setup{drops: func(s promtest.Series) bool { return named(s, tc.dropped) }}.scrape(initSeries()))
+			plan, err := starter.Fit(t.Context(), client, hour, hour.Add(time.Hour))
+			must(t, err)
+			wantEach(t, plan.Missing, append(tc.notes, "storage is not measured")...)
+			checkMeters(t, client, definitionsOf(t, plan), expectations{"cpu": {want: tc.want}, "memory": {want: tc.want}})
+		})
+	}
+}
+
 // The chart installs the starter meters as they are, so what they lack must be reported.
 func TestStarterMetersDegradeVisibly(t *testing.T) {
 	stateOutage := exampleSeries()

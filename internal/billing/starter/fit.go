@@ -27,12 +27,20 @@ type Plan struct {
 	Missing []string
 }
 
+// GPUMeter names the only meter that can be in [Plan.Unused].
+const GPUMeter = "gpu"
+
 const (
 	cpuMetric      = "container_cpu_usage_seconds_total"
 	memoryMetric   = "container_memory_working_set_bytes"
 	requestsMetric = "kube_pod_container_resource_requests"
 	phaseMetric    = "kube_pod_status_phase"
 
+	initRequestsMetric = "kube_pod_init_container_resource_requests"
+	initInfoMetric     = "kube_pod_init_container_info"
+	initRunningMetric  = "kube_pod_init_container_status_running"
+
+	ofSidecars   = `restart_policy="Always"`
 	ofPods       = `namespace!="", pod!="", container="", image=""`
 	ofContainers = `namespace!="", pod!="", container!~"|POD", image!=""`
 )
@@ -67,6 +75,7 @@ func Fit(ctx context.Context, source measure.Source, from, to time.Time) (Plan, 
 	}
 	f.fitCPU()
 	f.fitMemory()
+	f.noteSidecars()
 	f.fitStorage()
 	f.fitGPU()
 	if f.err != nil {
@@ -136,6 +145,23 @@ func (f *fitting) fitMemory() {
 func larger(use, requests string) string {
 	indent := func(query, by string) string { return by + strings.ReplaceAll(strings.TrimSpace(query), "\n", "\n"+by) }
 	return fmt.Sprintf("max by (namespace, pod) (\n  label_replace(\n%s,\n    \"basis\", \"use\", \"\", \"\"\n  )\n  or\n%s\n)\n", indent(use, "    "), indent(requests, "  "))
+}
+
+// noteSidecars reports sidecars whose requests the meters cannot add to their pods'.
+func (f *fitting) noteSidecars() {
+	if !f.requests {
+		return
+	}
+	// The meters do not rely on this sign of a sidecar: other init containers run again after a reboot.
+	unmarked := fmt.Sprintf("count(%s == 1 and on (namespace, pod, uid) %s == 1 unless on (namespace, pod, uid, container) %s)",
+		f.state.selector(initRunningMetric, ""), f.state.selector(phaseMetric, `phase="Running"`), f.state.selector(initInfoMetric, ofSidecars))
+	if len(f.ask(unmarked)) > 0 {
+		f.notef("the requests of sidecars may be left out, because running pods have running init containers that %s does not mark with %s; "+
+			"use kube-state-metrics 2.11 or newer, and keep that metric", initInfoMetric, ofSidecars)
+	}
+	if f.has(f.state, initInfoMetric, ofSidecars) && !f.has(f.state, initRequestsMetric, "") {
+		f.notef("the requests of sidecars are not measured, because Prometheus has no %s; unless they request nothing, keep that metric", initRequestsMetric)
+	}
 }
 
 func (f *fitting) fitStorage() {

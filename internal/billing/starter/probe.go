@@ -35,19 +35,25 @@ func newProbe(ctx context.Context, source measure.Source, from, to time.Time) *p
 	}}
 }
 
+// ask evaluates an expression at the end of the period.
+func (p *probe) ask(expr string) []series.Count {
+	if p.err != nil {
+		return nil
+	}
+	var counts []series.Count
+	counts, p.err = p.query(expr)
+	return counts
+}
+
 // count counts the first selector's series by labels, for the targets that also have series of the
 // others. It reads the whole period only if its end has none, which is cheap for an absent metric.
 func (p *probe) count(by []string, selectors ...string) []series.Count {
 	for _, format := range []string{"%s", fmt.Sprintf("last_over_time(%%s[%ds])", int(p.period.Seconds()))} {
-		if p.err != nil {
-			return nil
-		}
 		parts := make([]string, len(selectors))
 		for i, selector := range selectors {
 			parts[i] = fmt.Sprintf(format, selector)
 		}
-		var counts []series.Count
-		counts, p.err = p.query("count by (" + strings.Join(by, ", ") + ") (" + strings.Join(parts, " and on (job, instance) ") + ")")
+		counts := p.ask("count by (" + strings.Join(by, ", ") + ") (" + strings.Join(parts, " and on (job, instance) ") + ")")
 		if len(counts) > 0 {
 			return counts
 		}
