@@ -49,7 +49,7 @@ func (s since) Each(ctx context.Context, q prometheus.Query, visit func(*series.
 func (c cluster) comparePreview(list string, want []statement.Statement) {
 	source, err := prometheus.New(prometheus.Config{URL: c.prometheus})
 	c.must(err)
-	q := preview.Request{Period: month, Now: afterMonth.Now(), By: []corebill.Key{corebill.ByAccount}, Source: since{source, c.start.Add(-2 * time.Hour)}, Timeout: time.Minute}
+	q := preview.Request{Period: month, Now: c.clock().Now(), By: []corebill.Key{corebill.ByAccount}, Source: since{source, c.start.Add(-2 * time.Hour)}, Timeout: time.Minute}
 	for _, file := range c.files(list) {
 		data, err := os.ReadFile(file)
 		c.must(err)

@@ -110,12 +110,16 @@ func bill(t *testing.T, list string, start time.Time, usage func(*scraped), want
 	}
 
 	c.comparePreview(list, result.Statements)
+	c.verify(verify.Request{Strict: true})
+}
 
+func (c cluster) verify(q verify.Request) {
+	c.Helper()
 	settings, err := audit.FromEnvironment(c.environment(""))
 	c.must(err)
 	var out strings.Builder
-	if passed, err := verify.Run(t.Context(), settings, verify.Request{Strict: true}, &out); !passed || err != nil {
-		t.Errorf("verify failed: %v\n%s", err, &out)
+	if passed, err := verify.Run(c.Context(), settings, q, &out); !passed || err != nil {
+		c.Errorf("verify failed: %v\n%s", err, &out)
 	}
 }
 
@@ -127,7 +131,8 @@ type cluster struct {
 	kube       client.Client
 	db         *billingtest.DB
 	prometheus string
-	start      time.Time // When the objects were created.
+	start      time.Time     // When the objects were created.
+	later      time.Duration // From the end of the month to the scheduled time of the runs.
 }
 
 func (c cluster) must(err error) {
@@ -245,24 +250,26 @@ func (c cluster) environment(costJob string) func(string) string {
 	return func(name string) string {
 		return map[string]string{
 			"POSTGRES_CONNECTION_STRING": c.db.DSN, "PROMETHEUS_URL": c.prometheus, "MAX_BACKFILL_HOURS": "744",
-			"COSTJOB_NAMESPACE": system, "COSTJOB_NAME": costJob, "SCHEDULED_TIMESTAMP": month.To.Format(time.RFC3339),
+			"COSTJOB_NAMESPACE": system, "COSTJOB_NAME": costJob, "SCHEDULED_TIMESTAMP": month.To.Add(c.later).Format(time.RFC3339),
 		}[name]
 	}
 }
 
-var afterMonth = clocktesting.NewFakePassiveClock(month.To.Add(time.Minute))
+func (c cluster) clock() *clocktesting.FakePassiveClock {
+	return clocktesting.NewFakePassiveClock(month.To.Add(c.later + time.Minute))
+}
 
 func (c cluster) collect() {
 	settings, err := metering.FromEnvironment(c.environment("meters"))
 	c.must(err)
 	source, err := prometheus.New(settings.Prometheus)
 	c.must(err)
-	job := metering.Job{Settings: settings, Clock: afterMonth, Source: source, Kube: c.kube}
+	job := metering.Job{Settings: settings, Clock: c.clock(), Source: source, Kube: c.kube}
 	c.must(job.Run(c.Context()))
 }
 
 func (c cluster) charge() {
 	settings, err := chargerun.FromEnvironment(c.environment("charges"))
 	c.must(err)
-	c.must(chargerun.Run(c.Context(), settings, chargerun.Dependencies{Client: c.kube, Clock: afterMonth, Log: testr.New(c.T)}))
+	c.must(chargerun.Run(c.Context(), settings, chargerun.Dependencies{Client: c.kube, Clock: c.clock(), Log: testr.New(c.T)}))
 }

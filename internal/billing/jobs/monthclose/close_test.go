@@ -11,8 +11,12 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
+	"github.com/provider-finops/provider-finops/internal/billing/whatif"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
+	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -187,4 +191,42 @@ func TestValidate(t *testing.T) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
+}
+
+// Two cores run for three hours. The PriceBook is corrected from 1.00 to 3.00 before the last.
+func TestExamplePricesBlockUntilRerated(t *testing.T) {
+	f := newFixture(t)
+	data := billingtest.MeterData{T: t, Pool: f.Pool, Cluster: billingtest.Cluster}
+	data.Meter("cpu", meter.Gauge, at("2027-01-20"))
+	s := f.Subscription(billingtest.Subscription{
+		Namespace: "a", Name: "web", CustomMeters: []string{"cpu"}, Source: "a", ActivatedAt: at("2027-01-20"), DeactivatedAt: at("2027-01-20T03"),
+	})
+	var prices whatif.Prices
+	for i, price := range []int64{1, 1, 3} {
+		hour := at(fmt.Sprintf("2027-01-20T%02d", i))
+		var err error
+		prices, err = whatif.ParsePrices(fmt.Appendf(nil, `{"apiVersion": "finops.stakater.com/v1alpha1", "kind": "PriceBook", "metadata": {"name": "p"},
+			"spec": {"example": %t, "currency": "EUR", "valuationMode": "currency", "customRates": [{"meter": "cpu", "price": "%d"}]}}`, price == 1, price))
+		f.must(err)
+		book, err := postgres.StorePriceBook(t.Context(), f.Pool, billingtest.Cluster,
+			postgres.PriceBook{Prices: *prices.PriceBook, Namespace: "prices", Name: "p", UID: s.UID, Example: prices.Example}, hour)
+		f.must(err)
+		data.Hour("cpu", hour, collection.Final, book.ID, billingtest.GaugeSeries{Namespace: "a", Pod: "web", Minutes: "2*60"})
+		f.Charge(s, billingtest.Charge{Hour: hour, Meter: "cpu", Micros: 2e6 * price, Quantity: "2", ExactPrice: fmt.Sprint(1e6 * price), BookID: book.ID})
+	}
+	f.Watermark(s, at("2027-01-20T03"))
+	f.run()
+	f.wantClosed()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, "ExamplePrices", "--from 2027-01-20T00 --to 2027-01-20T02")
+
+	_, err := statements.Rerate(t.Context(), f.Store, statements.RerateRequest{
+		Booking: statements.Booking{ID: "prices", Reason: "Replace example prices", Now: f.now}, Month: bill.MonthNamed("2027-01"), Prices: prices, MaxAmount: 100e6,
+	})
+	f.must(err)
+	f.run()
+	f.wantCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonNoMonthDue)
+	f.wantClosed("2027-01 Platform")
+	totals, err := postgres.All[string](t.Context(), f.Pool, postgres.NewQuery("read the totals", "SELECT sum(amount_micros)::text FROM statement_lines"))
+	f.must(err)
+	f.want("micros", totals, "18000000")
 }

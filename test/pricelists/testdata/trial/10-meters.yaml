@@ -1,0 +1,1 @@
+../../../../examples/starter/10-meters.yaml

@@ -1,0 +1,1 @@
+../../../../examples/starter/20-prices.yaml
