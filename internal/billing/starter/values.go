@@ -18,7 +18,6 @@ prometheus:
   enabled: true
 billingAPI:
   enabled: true
-collectAfterInstall: true
 `
 
 // Values returns the chart values that bill from the Prometheus at a URL. access is how the preview

@@ -38,7 +38,7 @@ func TestValues(t *testing.T) {
 			must(t, yaml.UnmarshalStrict(text, &got))
 			want := values{
 				"opencost": values{"enabled": false}, "postgresql": values{"enabled": true}, "billingAPI": values{"enabled": true},
-				"collectAfterInstall": true, "prometheus": tc.want,
+				"prometheus": tc.want,
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("-want, +got:\n%s", diff)

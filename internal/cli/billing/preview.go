@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/provider-finops/provider-finops/internal/billing/preview"
+	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
@@ -72,6 +73,9 @@ func (o *options) previewRequest(cmd *cobra.Command, f *previewFlags) (q preview
 	if err := rejectEmpty(cmd, "period", "by", "write", "prometheus-service", "prometheus-url"); err != nil {
 		return q, err
 	}
+	if err := f.validate(); err != nil {
+		return q, err
+	}
 	if o.database {
 		return q, bill.Invalidf("preview reads no database: leave out --database, or use the bill command")
 	}
@@ -132,7 +136,7 @@ func (o *options) showPreview(ctx context.Context, f *previewFlags, q preview.Re
 	if o.output == outputPDF {
 		err = o.writePDFs(result.Statements, f.pdf)
 	} else {
-		err = o.print(previewResult(result, q.By, f.by == ""))
+		err = o.print(previewResult(result, q.By, f.by == "", priceHint(f, &in, &result)))
 	}
 	if err != nil {
 		return err
@@ -140,5 +144,19 @@ func (o *options) showPreview(ctx context.Context, f *previewFlags, q preview.Re
 	if f.write == "" {
 		return nil
 	}
+	if in.shippedPrices {
+		dropUnusedRates(&result.Manifests)
+	}
 	return o.writeInstallation(f.write, &result, in.values)
+}
+
+// priceHint tells how to replace example prices, unless the steps of --write do.
+func priceHint(f *previewFlags, in *previewInput, r *preview.Result) string {
+	switch {
+	case !r.ExamplePrices || f.write != "":
+		return ""
+	case in.shippedPrices:
+		return "To use your own prices, add --write DIR, edit DIR/20-prices.yaml and run preview -f DIR."
+	}
+	return "To use your own prices, enter them in PriceBook " + plugin.Printable(r.PriceBook) + " and remove spec.example."
 }

@@ -27,8 +27,9 @@ const namespacesTimeout = 15 * time.Second
 type previewInput struct {
 	preview.Request
 
-	values   []byte // For the chart.
-	warnings []string
+	values        []byte // For the chart.
+	shippedPrices bool   // The manifests had no PriceBook.
+	warnings      []string
 }
 
 // readManifests reads the files of -f. Like kubectl, it does not descend into subdirectories.
@@ -79,7 +80,7 @@ func (o *options) connectPreview(ctx context.Context, f *previewFlags, in *previ
 	switch {
 	case access.URL != "" && f.service != "":
 		return bill.Invalidf("use either --prometheus-service, or --prometheus-url or PROMETHEUS_URL")
-	case access.URL != "" || f.timeout <= 0:
+	case access.URL != "":
 		in.values = starter.Values(access.URL, access)
 		in.Source, err = f.client(o.Getenv)
 		return err
@@ -126,10 +127,11 @@ func chooseServer(servers []starter.Server, service string) (starter.Server, err
 }
 
 // addDefaults adds the shipped meters to manifests without meters, and the example prices to
-// those without a PriceBook.
+// those without a PriceBook. It marks a shipped meter that has nothing to measure as unused.
 func (o *options) addDefaults(ctx context.Context, in *previewInput) error {
 	m := &in.Manifests
-	if len(m.Meters) > 0 && len(m.PriceBooks) > 0 {
+	hasGPU := slices.ContainsFunc(m.Meters, func(own v1alpha1.CustomMeter) bool { return own.Name == starter.GPUMeter })
+	if len(m.Meters) > 0 && len(m.PriceBooks) > 0 && !hasGPU {
 		return nil
 	}
 	o.progress("Looking for metrics")
@@ -139,8 +141,10 @@ func (o *options) addDefaults(ctx context.Context, in *previewInput) error {
 	}
 	if len(m.PriceBooks) == 0 {
 		m.PriceBooks = []v1alpha1.PriceBook{plan.PriceBook}
+		in.shippedPrices = true
 	}
 	if len(m.Meters) > 0 {
+		in.Unused = withSameQuery(m.Meters, plan.Unused)
 		return nil
 	}
 	if len(plan.Meters) == 0 && len(m.Offerings) == 0 {
@@ -155,6 +159,18 @@ func (o *options) addDefaults(ctx context.Context, in *previewInput) error {
 	}
 	in.warnings = append(in.warnings, plan.Missing...)
 	return nil
+}
+
+// withSameQuery returns the names of the meters that have the query of a shipped one.
+func withSameQuery(meters, shipped []v1alpha1.CustomMeter) (names []string) {
+	for i := range meters {
+		source := meters[i].Spec.Prometheus
+		same := func(other v1alpha1.CustomMeter) bool { return other.Spec.Prometheus.Query == source.Query }
+		if source != nil && slices.ContainsFunc(shipped, same) {
+			names = append(names, meters[i].Name)
+		}
+	}
+	return names
 }
 
 // addNamespaces reads the cluster's namespaces, if they matter and a cluster is configured.

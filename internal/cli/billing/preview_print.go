@@ -17,8 +17,8 @@ import (
 )
 
 // previewResult formats a preview like a grouped bill. With overview, the keys are the namespace
-// and the meter, and the table has a column for each meter.
-func previewResult(p preview.Result, keys []bill.Key, overview bool) result {
+// and the meter, and the table has a column for each meter. A hint ends the table.
+func previewResult(p preview.Result, keys []bill.Key, overview bool, hint string) result {
 	type head struct {
 		report.Summary
 
@@ -43,8 +43,8 @@ func previewResult(p preview.Result, keys []bill.Key, overview bool) result {
 		if len(groups.Estimated) > 0 {
 			fmt.Fprintf(w, "\nThe total includes %s from contract terms.\n", formatSums(groups.Estimated))
 		}
-		if p.ExamplePrices {
-			fmt.Fprintln(w, "\nTo use your own prices, add --write DIR, edit DIR/20-prices.yaml and run preview -f DIR.")
+		if hint != "" {
+			fmt.Fprintln(w, "\n"+hint)
 		}
 	}
 	return r

@@ -107,7 +107,7 @@ func TestPreview(t *testing.T) {
 	server := previewServer(t)
 	for name, test := range map[string]func(*testing.T, string){
 		"Defaults": testPreviewDefaults, "Manifests": testPreviewManifests, "BadInput": testPreviewBadInput,
-		"Write": testPreviewWrite, "Cluster": testPreviewCluster,
+		"Write": testPreviewWrite, "WrittenFiles": testPreviewWrittenFiles, "Cluster": testPreviewCluster,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, server) })
 	}
@@ -261,6 +261,7 @@ func testPreviewBadInput(t *testing.T, server string) {
 		"Query":        {"query: disks", "query: sum(disks", "", exitFailed, `meter "disks": cannot measure hour 2027-02-03T09:00:00Z`},
 		"Future":       {"", "", "--period=2027-02-03T12", exitUsage, "no hour of --period"},
 		"Database":     {"", "", "--database", exitUsage, "preview reads no database"},
+		"Timeout":      {"", "", "--prometheus-timeout=0s", exitUsage, "invalid --prometheus-timeout 0s"},
 		"Overwrite":    {"", "", "--write=.", exitUsage, "the directory is not empty"},
 	}
 	for name, tc := range cases {
@@ -289,6 +290,28 @@ func testPreviewWrite(t *testing.T, server string) {
 			t.Errorf("%s: error %v, content:\n%s", name, err, data)
 		}
 	}
+}
+
+func testPreviewWrittenFiles(t *testing.T, server string) {
+	dir := filepath.Join(t.TempDir(), "all")
+	if got := runPreview(t, server, "--write", dir).wantCode(t, 0); strings.Contains(got.stdout, "--write") {
+		t.Errorf("--write is suggested after it was used:\n%s", got.stdout)
+	}
+	again := runPreview(t, server, "-f", dir).wantCode(t, 0)
+	wantEqual(t, "", again.stderr) // No pod has a GPU.
+	wantParts(t, again.stdout, "enter them in PriceBook finops-operator-system/example-prices and remove spec.example")
+
+	mistyped := finopsObject("CustomMeter", "name: gpu", "unit: GPU-Hours, prometheus: {type: Gauge, query: gups}")
+	wantParts(t, runPreview(t, server, "-f", tempFile(t, mistyped)).wantCode(t, 0).stderr, "meter gpu: the query returns no series")
+
+	dir = filepath.Join(t.TempDir(), "storage")
+	storage := finopsObject("CustomMeter", "name: storage", "unit: GiB-Hours, prometheus: {type: Gauge, query: disks}")
+	runPreview(t, server, "-f", tempFile(t, storage), "--write", dir).wantCode(t, 0)
+	prices, err := os.ReadFile(filepath.Join(dir, "20-prices.yaml"))
+	if text := string(prices); err != nil || !strings.Contains(text, "meter: storage") || strings.Contains(text, "cpu") {
+		t.Errorf("want only the rate of storage, got error %v and:\n%s", err, text)
+	}
+	runPreview(t, server, "-f", dir).wantCode(t, 0)
 }
 
 // testPreviewCluster uses an API server that has Prometheus in two namespaces, and a labeled shop.

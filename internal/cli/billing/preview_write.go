@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/preview"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -31,6 +33,18 @@ func checkWriteDirectory(dir string) error {
 		return bill.Invalidf("invalid --write %q: the directory is not empty, and nothing is overwritten; name a new one", dir)
 	}
 	return nil
+}
+
+// dropUnusedRates removes the rates that would price nothing from the shipped PriceBook.
+func dropUnusedRates(m *preview.Manifests) {
+	book := &m.PriceBooks[0].Spec
+	book.CustomRates = slices.DeleteFunc(book.CustomRates, func(rate v1alpha1.CustomRate) bool {
+		return !slices.ContainsFunc(m.Meters, func(known v1alpha1.CustomMeter) bool { return known.Name == string(rate.Meter) })
+	})
+	builtIn := slices.ContainsFunc(m.Offerings, func(o v1alpha1.Offering) bool { return len(o.Spec.Pricing.ResourcePricing) > 0 })
+	if !builtIn && len(book.CustomRates) > 0 { // A PriceBook needs some rate.
+		book.Rates = nil
+	}
 }
 
 // writeInstallation saves the manifests and the chart values, and prints how to apply them.
@@ -60,12 +74,15 @@ func installationSteps(dir string, p *preview.Result, values []byte) string {
 		fmt.Fprintf(&steps, "No month closes on example prices: enter yours in %s, and remove spec.example.\n", path("20-prices.yaml"))
 	}
 	namespace, _, _ := strings.Cut(p.PriceBook, "/")
+	release := `provider-finops "oci://$REGISTRY/charts/provider-finops" --version 0.2.0 -n ` + namespace
+	// The first collection must follow the manifests, and a whole minute of their Subscriptions.
 	fmt.Fprintf(&steps, `To bill the same from now on, set REGISTRY to one that your nodes can pull from, and run in the checkout:
   make push VERSION=v0.2.0 REGISTRY="$REGISTRY"
-  helm install provider-finops "oci://$REGISTRY/charts/provider-finops" --version 0.2.0 -n %s --create-namespace --wait -f %s
+  helm install %s --create-namespace --wait -f %s
   kubectl apply -f %s
-The first amounts appear after the next full hour.
-`, namespace, path(valuesFile), path(""))
+"kubectl finops ui -A" shows the first amounts after the next full hour, or after:
+  sleep 120 && helm upgrade %[1]s --reuse-values --set collectAfterInstall=true
+`, release, path(valuesFile), path(""))
 	return steps.String()
 }
 

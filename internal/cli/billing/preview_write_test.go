@@ -25,7 +25,8 @@ func TestInstallationSteps(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			result := &preview.Result{PriceBook: "finance/prices", ExamplePrices: tc.example}
 			got := installationSteps("my bills/", result, starter.Values(tc.url, prometheus.Config{}))
-			wantParts(t, got, tc.want, "make push", `"oci://$REGISTRY/charts/provider-finops"`, "-n finance ", "kubectl apply -f 'my bills'\n")
+			wantParts(t, got, tc.want, "make push", `"oci://$REGISTRY/charts/provider-finops"`, "-n finance ", "kubectl apply -f 'my bills'\n",
+				"-n finance --reuse-values --set collectAfterInstall=true\n")
 			if strings.Contains(got, tc.absent) {
 				t.Errorf("want no %q in:\n%s", tc.absent, got)
 			}

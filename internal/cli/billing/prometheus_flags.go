@@ -27,6 +27,14 @@ func (f *prometheusFlags) add(flags *pflag.FlagSet) {
 	flags.DurationVar(&f.timeout, "prometheus-timeout", prometheus.DefaultTimeout, "The time limit for one query")
 }
 
+// validate checks the flags that apply with or without a URL.
+func (f *prometheusFlags) validate() error {
+	if f.timeout <= 0 {
+		return bill.Invalidf("invalid --prometheus-timeout %s: use a duration such as 90s", f.timeout)
+	}
+	return nil
+}
+
 // config combines the flags with the environment.
 func (f *prometheusFlags) config(getenv func(string) string) prometheus.Config {
 	c := prometheus.FromEnvironment(getenv)
@@ -46,11 +54,11 @@ func (f *prometheusFlags) config(getenv func(string) string) prometheus.Config {
 
 // client returns a client for the result of config. Its errors are usage errors.
 func (f *prometheusFlags) client(getenv func(string) string) (*prometheus.Client, error) {
+	if err := f.validate(); err != nil {
+		return nil, err
+	}
 	c := f.config(getenv)
-	switch {
-	case f.timeout <= 0:
-		return nil, bill.Invalidf("invalid --prometheus-timeout %s: use a duration such as 90s", f.timeout)
-	case c.URL == "":
+	if c.URL == "" {
 		return nil, bill.Invalidf("pass --prometheus-url or set PROMETHEUS_URL, for example to http://localhost:9090 after kubectl port-forward")
 	}
 	client, err := prometheus.New(c)
