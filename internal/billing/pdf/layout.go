@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -54,18 +55,17 @@ func footer(s *statement.Statement, page, pages int) row {
 func letterhead(s *statement.Statement) []row {
 	const half = bodyWidth / 2
 	to := cmp.Or(s.BillTo, &statement.BillTo{})
-	issuer := party(column{width: half - 2*gutter}, "From", s.Issuer, s.IssuerDetails.Address, labeledValue{"", s.IssuerDetails.Email}, labeledValue{"Tax ID: ", s.IssuerDetails.TaxID})
+	issuer := party(column{width: half - 2*gutter}, "From", cmp.Or(s.Issuer, "Issuer not set yet"), s.IssuerDetails.Address, labeledValue{"", s.IssuerDetails.Email}, labeledValue{"Tax ID: ", s.IssuerDetails.TaxID})
 	customer := party(column{x: half, width: half}, "Billed to", s.Customer(), to.Address,
 		labeledValue{"Account: ", s.AccountName}, labeledValue{"Namespace: ", s.Namespace}, labeledValue{"Your reference: ", to.Reference}, labeledValue{"Cost center: ", to.CostCenter})
 
 	headline := "Statement"
 	if s.Number == "" {
-		headline = "DRAFT statement"
+		headline = "DRAFT statement" + priceMark(s)
 	}
 	period := s.Period.Period()
 	if s.Preview != nil {
 		period = s.Preview.Period
-		headline += priceMark(s)
 	}
 	issued := "Not issued"
 	if s.ClosedAt != nil {
@@ -258,7 +258,19 @@ const closingNote = "This statement does not include tax, and is not a tax invoi
 
 const draftNote = "This draft is not a request for payment. Its amounts can change until the month is closed."
 
-const previewNote = "This draft is not a request for payment. It is a preview from the data in Prometheus, and nothing was charged."
+// previewNote has the exact period, because the letterhead shows only days.
+func previewNote(p bill.Period) string {
+	const layout = "2 Jan 2006 15:04"
+	note := fmt.Sprintf("This draft is not a request for payment, and nothing was charged. It is a preview of the usage in Prometheus from %s to %s.",
+		p.From.UTC().Format(layout), p.To.UTC().Format(layout))
+	switch {
+	case p.IsMonth():
+		return note
+	case p.From.Equal(p.Month().Start()):
+		return note + " Any monthly allowances, minimums and credits apply in full to this part of the month."
+	}
+	return note + " It leaves out any monthly allowances, tiers, discounts, minimums and credits."
+}
 
 const escapeNote = "A character that this document's font does not have is shown as its Unicode code point, in the form [U+…]. " +
 	"The statement's JSON and CSV have the original text."
@@ -266,7 +278,7 @@ const escapeNote = "A character that this document's font does not have is shown
 func closingNotes(s *statement.Statement) cell {
 	notes := body.with(noteStyle, closingNote)
 	if s.Preview != nil {
-		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, previewNote})
+		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, previewNote(s.Preview.Period)})
 	} else if s.Number == "" {
 		notes.paragraphs = append(notes.paragraphs, paragraph{noteStyle, draftNote})
 	}

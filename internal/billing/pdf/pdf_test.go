@@ -189,6 +189,15 @@ func wantTexts(t *testing.T, got string, want ...string) {
 }
 
 func TestText(t *testing.T) {
+	firstDraft := short()
+	firstDraft.Number = ""
+	firstDraft.Issuer = ""
+	firstDraft.ExamplePrices = true
+	preview := func(from, to time.Time) statement.Statement {
+		s := firstDraft
+		s.Preview = &statement.Preview{Period: bill.Period{From: from, To: to}}
+		return s
+	}
 	for name, c := range map[string]struct {
 		statement statement.Statement
 		want      []string
@@ -207,12 +216,15 @@ func TestText(t *testing.T) {
 			"|372,000|GiB-hours|0.0001344|50.00|The unit price equals 0.10 per month of 744 hours.|", "|Ended 11 Jan 2027; minimum term.|",
 			"|Expired (EUR)|Left (EUR)|", "|1,000.00|140.00|860.00|0.00|",
 		}},
-		"Yen":      {issued("JPY", usage("plan", meter.CPUHour, price(1, 32, "250000.4", "4.5"))), []string{"|250,000.40|core-hours|4.5|1,125,002|", "|1,125,002 JPY|"}},
-		"Dinar":    {issued("KWD", usage("plan", meter.CPUHour, price(1, 32, "10.12345", "2"))), []string{"|10.1235|core-hours|2.000|20.247|"}},
-		"Negative": {issued("EUR", credit("plan", "Refund", -123456e6)), []string{"|Total credit to you, without tax|-123,456.00 EUR|"}},
-		"Earlier":  {issued("EUR", line("plan", bill.KindCharge, "storage/ssd", 1e6, statement.LineDetails{})), []string{"|storage (ssd)|Jan 2027|1.00|"}},
-		"Names":    {longNames(), []string{"|123,456,789,012,345.50|", "W-000001|Page 1 of", "(reference inc-4711)"}},
-		"Long":     {long(200), []string{"|200|Network|"}},
+		"Draft":      {firstDraft, []string{"|DRAFT statement at example prices|", "|Issuer not set yet|"}},
+		"MidMonth":   {preview(day(15).Add(9*time.Hour), day(16)), []string{"15 Jan 2027 09:00", "leaves out"}},
+		"MonthSoFar": {preview(day(1), day(16)), []string{"apply in full"}},
+		"Yen":        {issued("JPY", usage("plan", meter.CPUHour, price(1, 32, "250000.4", "4.5"))), []string{"|250,000.40|core-hours|4.5|1,125,002|", "|1,125,002 JPY|"}},
+		"Dinar":      {issued("KWD", usage("plan", meter.CPUHour, price(1, 32, "10.12345", "2"))), []string{"|10.1235|core-hours|2.000|20.247|"}},
+		"Negative":   {issued("EUR", credit("plan", "Refund", -123456e6)), []string{"|Total credit to you, without tax|-123,456.00 EUR|"}},
+		"Earlier":    {issued("EUR", line("plan", bill.KindCharge, "storage/ssd", 1e6, statement.LineDetails{})), []string{"|storage (ssd)|Jan 2027|1.00|"}},
+		"Names":      {longNames(), []string{"|123,456,789,012,345.50|", "W-000001|Page 1 of", "(reference inc-4711)"}},
+		"Long":       {long(200), []string{"|200|Network|"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantTexts(t, strings.Join(pages(t, write(t, c.statement)), ""), c.want...)

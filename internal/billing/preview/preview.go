@@ -35,7 +35,7 @@ type Request struct {
 	Now    time.Time
 	By     []bill.Key
 	Only   []string // The namespaces whose Subscriptions are shown. Empty means all.
-	Name   string   // Of the cluster, and of the issuer of the drafts.
+	Name   string   // Of the cluster.
 
 	Source   measure.Source
 	Timeout  time.Duration       // Per query.

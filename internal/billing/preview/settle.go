@@ -132,7 +132,7 @@ func (r *run) warnOfPartialMonths(p month.Plain) {
 // describe returns the input of the drafts, without the settlement.
 func (r *run) describe(charges []store.ChargeSum) statements.Plain {
 	p := statements.Plain{
-		Period: r.Period, Issuer: r.Name, Charges: charges,
+		Period: r.Period, Charges: charges,
 		Versions: map[int64]*bill.Version{}, Calculators: map[string]charge.Calculator{}, Meters: meter.History{},
 		PerMonth: func(source meter.Name, h time.Time) bool {
 			rate, _ := r.catalog.rate(source, h)

@@ -18,7 +18,6 @@ import (
 // Plain holds what the drafts of a [month.Plain] need, as values.
 type Plain struct {
 	Period bill.Period
-	Issuer string
 
 	// These are the results of [month.Plain.Settle].
 	Loader  *month.Loader
@@ -43,7 +42,7 @@ func (p Plain) Drafts(ctx context.Context) (all []statement.Statement, problems 
 	prices := p.priceList()
 	drawn := contract.Balances{}
 	for _, part := range p.Period.Split(false) {
-		d := &draft{CloseRequest: CloseRequest{Month: part.Month(), Issuer: p.Issuer}, directory: names}
+		d := &draft{CloseRequest: CloseRequest{Month: part.Month()}, directory: names}
 		if err := d.buildStatements(ctx, p.settledIn(d.Month)); err != nil {
 			return nil, nil, err
 		}
