@@ -162,20 +162,29 @@ func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map
 	if err != nil {
 		return err
 	}
+	// A re-rating can refund a draw that only the next close will book, as after a reversal.
+	estimated := contract.Balances{}
+	estimated.Add(r.draws)
+	for key, amount := range drawn {
+		if amount < 0 {
+			estimated[key] += amount
+			drawn[key] = 0
+		}
+	}
 	for uid, a := range all {
 		for _, c := range a.Account.Credits {
 			key := c.Key(uid)
-			left, expired, err := c.Unused(month, drawn[key]+r.draws[key])
+			left, expired, err := c.Unused(month, drawn[key]+estimated[key])
 			if err != nil {
 				return err
 			}
 			a.Credits = append(a.Credits, CreditBalance{
-				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: bill.Micros(r.draws[key]),
+				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(drawn[key]), Estimated: bill.Micros(estimated[key]),
 				Expired: bill.Micros(expired), Balance: bill.Micros(left),
 			})
 		}
 	}
-	addRemovedCredits(all, drawn, r.draws)
+	addRemovedCredits(all, drawn, estimated)
 	return nil
 }
 
