@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/audit"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -102,35 +103,63 @@ func (c *checker) summarize(healthy string, selects func(audit.Finding) bool) Ch
 
 // lastMonth reports whether the previous month is closed, meaning that its statements are
 // issued, or could be. It looks for obstacles only after the grace period that follows
-// the end of the month.
+// the end of the month, except for those that a MonthClose CostJob reports.
 func (c *checker) lastMonth(ctx context.Context) Check {
 	month := c.previousMonth()
-	check := newCheck(OK, "", "%s is closed", month)
-	err := c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) error {
-		closed, err := s.LastClosed(ctx)
-		if err != nil {
+	earliest := month.End().Add(statements.DefaultGrace)
+	var closed bill.Month
+	var blockers []bill.Blocker
+	err := c.Store.Read(ctx, store.Scope{}, func(s *store.Snapshot) (err error) {
+		if closed, err = s.LastClosed(ctx); err != nil || closed >= month || c.Now.Before(earliest) {
 			return err
 		}
-		if closed >= month {
-			return nil
-		}
-		if earliest := month.End().Add(statements.DefaultGrace); c.Now.Before(earliest) {
-			check = newCheck(OK, "", "%s can be closed from %s", month, earliest.Format(time.RFC3339))
-			return nil
-		}
-		blockers, err := statements.Blockers(ctx, s, statements.CloseRequest{Month: month, Now: c.Now, Grace: statements.DefaultGrace})
+		blockers, err = statements.Blockers(ctx, s, statements.CloseRequest{Month: month, Now: c.Now, Grace: statements.DefaultGrace})
+		return err
+	})
+	switch {
+	case err != nil:
+		return unreadable(err)
+	case closed >= month:
+		return newCheck(OK, "", "%s is closed", month)
+	case len(blockers) > 0:
 		reasons := make([]string, len(blockers))
 		for i, b := range blockers {
 			reasons[i] = b.Reason + " (" + b.Subject + ")"
 		}
-		check = newCheck(OK, "", "%s is open and can be closed", month)
-		if len(blockers) > 0 {
-			check = newCheck(Warn, "Run kubectl finops close --database --dry-run --period "+month.String()+" for details.", "%s cannot be closed: %s", month, abridge(reasons))
-		}
-		return err
-	})
-	if err != nil {
-		return unreadable(err)
+		return newCheck(Warn, "Run kubectl finops close --database --dry-run --period "+month.String()+" for details.", "%s cannot be closed: %s", month, abridge(reasons))
 	}
-	return check
+	if holds := c.closeHolds(ctx, month); len(holds) > 0 {
+		return newCheck(Warn, "Run kubectl describe costjob for what to correct or approve.", "%s is held by %s", month, abridge(holds))
+	}
+	if c.Now.Before(earliest) {
+		return newCheck(OK, "", "%s can be closed from %s", month, earliest.Format(time.RFC3339))
+	}
+	return newCheck(OK, "", "%s is open and can be closed", month)
+}
+
+// reasonCloseMissing is monthclose.ReasonCloseMissing, whose package would add its clients to the plugin.
+const reasonCloseMissing = "CloseMissing"
+
+// closeHolds returns the CostJobs that will not close a month, with the reasons that only they
+// check. If CostJobs cannot be listed, the check costjobs reports that.
+func (c *checker) closeHolds(ctx context.Context, month bill.Month) (holds []string) {
+	var jobs v1alpha1.CostJobList
+	if c.Cluster == nil || c.list(ctx, &jobs) != nil {
+		return nil
+	}
+	for i := range jobs.Items {
+		job := &jobs.Items[i]
+		status := job.Status.MonthClose
+		if status == nil || string(status.NextMonth) != month.String() {
+			continue
+		}
+		name := "CostJob " + job.Namespace + "/" + job.Name
+		if review := status.Review; review != nil && review.HeldTotals > 0 && !review.Approved {
+			holds = append(holds, fmt.Sprintf("%s (%s, totals: %d)", name, statements.ReasonNeedsReview, review.HeldTotals))
+		}
+		if status.Blockers[reasonCloseMissing] > 0 {
+			holds = append(holds, name+" ("+reasonCloseMissing+")")
+		}
+	}
+	return holds
 }

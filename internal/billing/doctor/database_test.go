@@ -23,3 +23,21 @@ func TestMismeasuredRowsOfTheLastDayWarn(t *testing.T) {
 		}
 	}
 }
+
+func TestLastMonthIsHeldByItsCostJob(t *testing.T) {
+	db := billingtest.New(t)
+	const held = "warn: 2027-01 is held by CostJob system/close "
+	for name, tc := range map[string]struct{ now, status, want string }{
+		"Held":         {"2027-02-03", "nextMonth: 2027-01, review: {heldTotals: 2}", held + "(NeedsReview, totals: 2)"},
+		"HeldInGrace":  {"2027-02-01", "nextMonth: 2027-01, review: {heldTotals: 2}", held + "(NeedsReview, totals: 2)"},
+		"CloseMissing": {"2027-02-03", "nextMonth: 2027-01, blockers: {CloseMissing: 1}", held + "(CloseMissing)"},
+		"Approved":     {"2027-02-03", "nextMonth: 2027-01, review: {heldTotals: 2, approved: true}", "ok: 2027-01 is open and can be closed"},
+		"OtherMonth":   {"2027-02-01", "nextMonth: 2026-12, review: {heldTotals: 2}", "ok: 2027-01 can be closed from 2027-02-02T00:00:00Z"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cluster := clusterWith(t, "CostJob system/close {status: {monthClose: {"+tc.status+"}}}")
+			c := checker{Installation: Installation{Store: db.Store, Cluster: cluster, Now: billingtest.At(tc.now)}}
+			wantCheck(t, c.lastMonth(t.Context()), tc.want)
+		})
+	}
+}
