@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,9 @@ import (
 
 // maxDraftPages limits the attachment of one message, and the memory to render it.
 const maxDraftPages = 400
+
+// maxItemized is how many blockers or warnings of one reason a message describes.
+const maxItemized = 100
 
 // draftLetters are the messages that each reviewer gets.
 type draftLetters struct {
@@ -57,22 +61,37 @@ func (r *run) describePreview(preview statements.Preview) string {
 	blockers := slices.DeleteFunc(unattended(preview.Blockers), func(b bill.Blocker) bool {
 		return b.Reason == statements.ReasonMonthNotOver || b.Reason == statements.ReasonNeedsReview
 	})
-	_, blocking := summarize(blockers)
-	_, warnings := summarize(preview.Warnings)
 	var text strings.Builder
 	for _, section := range []struct {
 		title string
 		lines []string
 	}{
 		{"The close waits for approval of these totals:", r.describeHold(preview.Hold, len(preview.Hold.Changes))},
-		{"The close is blocked, and the drafts may be incomplete:", blocking},
-		{"Warnings:", warnings},
+		{"The close is blocked, and the drafts may be incomplete:", itemize(blockers)},
+		{"Warnings:", itemize(preview.Warnings)},
 	} {
 		if len(section.lines) > 0 {
 			fmt.Fprintf(&text, "\n%s\n%s\n", section.title, strings.Join(section.lines, "\n"))
 		}
 	}
 	return text.String()
+}
+
+// itemize returns a line for each finding, up to maxItemized of one reason, and counts the others.
+func itemize(findings []bill.Blocker) (lines []string) {
+	counts := map[string]int{}
+	for _, b := range findings {
+		counts[b.Reason]++
+		if counts[b.Reason] <= maxItemized {
+			lines = append(lines, fmt.Sprintf("%s (%s): %s", b.Reason, b.Subject, b.Message))
+		}
+	}
+	for _, reason := range slices.Sorted(maps.Keys(counts)) {
+		if more := counts[reason] - maxItemized; more > 0 {
+			lines = append(lines, fmt.Sprintf("%s: %d more, which kubectl finops close --dry-run lists.", reason, more))
+		}
+	}
+	return lines
 }
 
 // message returns a message without its recipient and ID.

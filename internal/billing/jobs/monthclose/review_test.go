@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -297,5 +299,23 @@ func TestValidateNamesReviewFields(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), field) {
 			t.Errorf("want %s in %v", field, err)
 		}
+	}
+}
+
+func TestDraftMailHasEveryWarning(t *testing.T) {
+	f := newFixture(t)
+	for _, name := range []string{"a", "b"} {
+		f.charge(name, "2027-01")
+		f.Account(billingtest.Account{Name: name, Terms: `"credits": [{"id": "gift-` + name + `", "amount": "1", "currency": "USD"}]`})
+	}
+	servers := f.reviewBy(finance)
+	f.run()
+	f.wantTexts(string(servers.mail()[0]), "gift-a", "gift-b")
+}
+
+func TestItemizeCountsTheRest(t *testing.T) {
+	lines := itemize(append(slices.Repeat([]bill.Blocker{{Reason: "Many"}}, 103), bill.Blocker{Reason: "One", Subject: "a", Message: "Text."}))
+	if want := []string{"One (a): Text.", "Many: 3 more, which kubectl finops close --dry-run lists."}; len(lines) != 102 || !slices.Equal(lines[100:], want) {
+		t.Errorf("got %q, want 100 lines and %q", lines, want)
 	}
 }
