@@ -40,6 +40,8 @@ func TestPaddedVariables(t *testing.T) {
 
 	server := pgtest.Admin(t)
 	r.environment = []string{runMainEnv + "=yes", "PGHOST=" + server.Host, fmt.Sprint("PGPORT=", server.Port)}
+	// Without a cache directory, envtest's init creates one under the padded TMPDIR, a relative path.
+	r.environment = append(r.environment, "XDG_CACHE_HOME="+t.TempDir())
 	for name, value := range map[string]string{
 		"POSTGRES_CONNECTION_STRING": db.DSN, "FINOPS_DB_SCHEMA": "public", "CLUSTER_ID": "prod", "HOURS_LOOKBACK": "1",
 		"OPENCOST_CONNECTION_STRING": opencost.URL, "OPENCOST_AGGREGATE": "namespace,pod,container", "ENABLE_WEBHOOKS": "false",
