@@ -106,7 +106,7 @@ func (r *run) attribute(h time.Time, m *measuredMeter, row *row, tallies map[usa
 			paid[minute]++
 		}
 	}
-	return r.notePayers(m, row, &paid)
+	return r.notePayers(h, m, row, &paid)
 }
 
 // sum returns the usage of the minutes [first, end).

@@ -32,6 +32,7 @@ func (m *Manifests) Files() (files []File, _ error) {
 		{"40-accounts.yaml", version, "BillingAccount", pointers(m.Accounts)},
 		{"50-subscriptions.yaml", version, "Subscription", pointers(m.Subscriptions)},
 		{"60-sets.yaml", version, "SubscriptionSet", pointers(m.Sets)},
+		{"70-shared-costs.yaml", version, "SharedCost", pointers(m.SharedCosts)},
 	} {
 		var documents [][]byte
 		for _, object := range f.objects {

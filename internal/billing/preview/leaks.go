@@ -6,6 +6,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -52,7 +53,7 @@ func (r *run) noteUnrated(p *payer, usage []charge.Usage) {
 }
 
 // notePayers notes the minutes of a row that do not have one payer. paid has the number for each.
-func (r *run) notePayers(m *measuredMeter, row *row, paid *[charge.MinutesPerHour]int) error {
+func (r *run) notePayers(h time.Time, m *measuredMeter, row *row, paid *[charge.MinutesPerHour]int) error {
 	for first, end := 0, 0; first < len(paid); first = end {
 		for end < len(paid) && paid[end] == paid[first] {
 			end++
@@ -64,11 +65,15 @@ func (r *run) notePayers(m *measuredMeter, row *row, paid *[charge.MinutesPerHou
 		if err != nil {
 			return err
 		}
+		quantity := new(big.Rat).Quo(used.Rat(), m.SumPerUnit().Rat())
+		if paid[first] == 0 && r.pool(row.Namespace, m.name.WithClass(row.Class), h, quantity) {
+			continue
+		}
 		key := leakKey{source: m.name, reason: noPayer}
 		if paid[first] > 1 {
 			key.reason = severalPayers
 		}
-		r.noteLeak(key, row.Namespace, new(big.Rat).Quo(used.Rat(), m.SumPerUnit().Rat()))
+		r.noteLeak(key, row.Namespace, quantity)
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ type Manifests struct {
 	Accounts      []v1alpha1.BillingAccount
 	Sets          []v1alpha1.SubscriptionSet
 	Subscriptions []v1alpha1.Subscription
+	SharedCosts   []v1alpha1.SharedCost
 
 	// Ignored names the objects of other kinds.
 	Ignored []string
@@ -98,6 +99,7 @@ func (m *Manifests) kinds() map[string]kind {
 		"CustomMeter":     {add: appender(&m.Meters, checkMeter)},
 		"BillingAccount":  {add: appender(&m.Accounts, objects.ValidateAccount)},
 		"SubscriptionSet": {add: appender(&m.Sets, objects.ValidateSet)},
+		"SharedCost":      {add: appender(&m.SharedCosts, nil)},
 		"PriceBook":       {namespaced: true, add: appender(&m.PriceBooks, checkPriceBook)},
 		"Offering":        {namespaced: true, add: appender(&m.Offerings, checkOffering)},
 		"Subscription":    {namespaced: true, add: appender(&m.Subscriptions, nil)},

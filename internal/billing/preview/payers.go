@@ -37,6 +37,7 @@ type payer struct {
 	version  *bill.Version
 	offering *offering
 	declared []charge.Declaration
+	whole    []string // The namespaces that it meters whole.
 }
 
 // payers hold the Subscriptions. Sets add more when the series reveal further namespaces.
@@ -279,6 +280,9 @@ func (r *run) addPayer(s *v1alpha1.Subscription, o *offering, active tick.Active
 	}
 	for _, source := range sources {
 		p.bySource.Add(source, added)
+		if source.WholeNamespace() {
+			added.whole = append(added.whole, source.Namespace)
+		}
 	}
 	p.active = append(p.active, added)
 	return nil

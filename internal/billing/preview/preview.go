@@ -9,6 +9,7 @@ package preview
 import (
 	"context"
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,8 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/measure"
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -30,6 +33,8 @@ type Request struct {
 
 	// Namespaces are those of the cluster, if it was read. The manifests add to their labels.
 	Namespaces []metav1.PartialObjectMetadata
+
+	CloudBills map[bill.Month][]cloudbill.Delivery
 
 	Period bill.Period // Whole hours that have ended.
 	Now    time.Time
@@ -67,15 +72,21 @@ type run struct {
 	ledger   ledger
 	leaks    map[leakKey]*leak
 	warnings []string
+
+	sharedCosts []contract.SharedCost
+	pooled      map[namespaceMonth]*big.Rat // The cost of unbilled usage, in micros.
 }
 
 // Run computes a preview. It returns a *bill.InputError if the manifests contradict each other.
 func Run(ctx context.Context, q Request) (Result, error) {
-	r := &run{Request: q, ledger: newLedger(q.By), leaks: map[leakKey]*leak{}}
+	r := &run{Request: q, ledger: newLedger(q.By), leaks: map[leakKey]*leak{}, pooled: map[namespaceMonth]*big.Rat{}}
 	if ignored := q.Manifests.Ignored; len(ignored) > 0 {
 		r.warnf("these objects do not affect a preview: %s", abridge(ignored))
 	}
 	if err := r.readCatalog(); err != nil {
+		return Result{}, err
+	}
+	if err := r.readSharedCosts(); err != nil {
 		return Result{}, err
 	}
 	if err := r.subscribe(); err != nil {

@@ -34,9 +34,13 @@ func (r *run) settle(ctx context.Context) (Result, error) {
 	if contracts.Terms, err = r.monthlyTerms(); err != nil {
 		return Result{}, err
 	}
+	r.addPlatform(&contracts)
 	r.warnOfPartialMonths(contracts)
 	p := r.describe(charges)
 	if p.Loader, p.Settled, err = contracts.Settle(); err != nil {
+		return Result{}, err
+	}
+	if err := r.warnOfCloudCosts(p.Settled.Contracts); err != nil {
 		return Result{}, err
 	}
 	result := Result{PriceBook: r.catalog.book.Key.String(), ExamplePrices: r.catalog.example, Manifests: r.Manifests}
@@ -63,7 +67,7 @@ func (r *run) parties() *contract.Parties {
 	for _, p := range r.payers.active {
 		v := p.version
 		parties.Add(contract.PartyVersion{
-			UID: v.UID, Namespace: v.Namespace, Offering: v.Offering, OfferingUID: v.Offering, Labels: v.NamespaceLabels,
+			ID: p.id, UID: v.UID, Namespace: v.Namespace, Offering: v.Offering, OfferingUID: v.Offering, Labels: v.NamespaceLabels,
 			ValidFrom: r.Period.From, ActivatedAt: p.Active().ActivatedAt, DeactivatedAt: p.Active().DeactivatedAt,
 		})
 	}
@@ -115,10 +119,19 @@ func (r *run) warnOfPartialMonths(p month.Plain) {
 		a := h.Newest()
 		return len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0
 	}
-	if p.Terms.Empty() && !slices.ContainsFunc(p.Accounts, hasTerms) {
-		return
+	var kinds []string
+	if !p.Terms.Empty() || slices.ContainsFunc(p.Accounts, hasTerms) {
+		kinds = append(kinds, "allowances, tiers, discounts, minimums and credits")
 	}
-	const terms = "allowances, tiers, discounts, minimums and credits"
+	if len(p.SharedCosts)+len(p.CloudBills) > 0 {
+		kinds = append(kinds, "shared costs and cloud costs")
+	}
+	for _, terms := range kinds {
+		r.warnOfPartialTerms(terms)
+	}
+}
+
+func (r *run) warnOfPartialTerms(terms string) {
 	for _, part := range r.Period.Split(false) {
 		switch m := part.Month(); {
 		case part.From.After(m.Start()):

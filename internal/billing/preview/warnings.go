@@ -71,7 +71,7 @@ func (r *run) warnOfRates() {
 // usesLabels reports whether the labels of namespaces can change the result.
 func (q *Request) usesLabels() bool {
 	selective := func(s v1alpha1.SubscriptionSet) bool { return s.Spec.NamespaceSelector.Size() > 0 }
-	return len(q.Manifests.Accounts) > 0 || slices.ContainsFunc(q.Manifests.Sets, selective) ||
+	return len(q.Manifests.Accounts)+len(q.Manifests.SharedCosts) > 0 || slices.ContainsFunc(q.Manifests.Sets, selective) ||
 		slices.Contains(q.By, bill.ByTenant) || len(bill.LabelNames(q.By, bill.ByNamespaceLabel)) > 0
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/pool"
+	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
 
 const (

@@ -50,7 +50,7 @@ func (o *options) readManifests(ctx context.Context, paths []string, into *previ
 		}
 	}
 	if len(paths) > 0 && into.Empty() {
-		return bill.Invalidf("-f has no CustomMeter, PriceBook, Offering, Subscription, SubscriptionSet, BillingAccount or Namespace")
+		return bill.Invalidf("-f has no CustomMeter, PriceBook, Offering, Subscription, SubscriptionSet, BillingAccount, SharedCost or Namespace")
 	}
 	return nil
 }

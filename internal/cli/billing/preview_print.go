@@ -41,7 +41,7 @@ func previewResult(p preview.Result, keys []bill.Key, overview bool, hint string
 			writeGroups(w, groups, keys)
 		}
 		if len(groups.Estimated) > 0 {
-			fmt.Fprintf(w, "\nThe total includes %s from contract terms.\n", formatSums(groups.Estimated))
+			fmt.Fprintf(w, "\nThe total includes %s from %s.\n", formatSums(groups.Estimated), estimated(groups.Summary))
 		}
 		if hint != "" {
 			fmt.Fprintln(w, "\n"+hint)
@@ -71,7 +71,7 @@ func writeOverview(w io.Writer, b api.Groups) {
 	header := []string{"NAMESPACE"}
 	totals := []any{"TOTAL"}
 	for _, name := range meters {
-		header = append(header, meterColumn(name))
+		header = append(header, meterColumn(name, b.PlatformPending))
 		totals = append(totals, byMeter[name])
 	}
 	t := newTable(append(header, "TOTAL")...)
@@ -89,7 +89,12 @@ func writeOverview(w io.Writer, b api.Groups) {
 	t.write(w)
 }
 
-func meterColumn(name string) string {
+// meterColumn returns the heading of a meter. Without hasPlatform, only accounts have amounts
+// without one.
+func meterColumn(name string, hasPlatform bool) string {
+	if name == "" && hasPlatform {
+		return "OTHER"
+	}
 	if meter.Name(name) == meter.Subscription {
 		return "FEES"
 	}

@@ -43,6 +43,11 @@ func (s Source) Ignored() bool {
 	return s.Name == "" && s.Namespace == "" && (s.Kind == "" || s.Kind == kindPod)
 }
 
+// WholeNamespace reports whether the source selects every workload of one namespace.
+func (s Source) WholeNamespace() bool {
+	return s.Namespace != "" && s.Name == "" && (s.Kind == "" || s.Kind == kindPod)
+}
+
 // canSelect reports whether the source can match a series of a custom meter in a namespace.
 func (s Source) canSelect(namespace string) bool {
 	if s.Namespace != "" {
