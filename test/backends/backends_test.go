@@ -60,6 +60,10 @@ func TestConformanceBackends(t *testing.T) {
 			all = append(all, shifted(s, hourOf(i).Sub(origin)))
 		}
 	}
+	outageHour := hourOf(len(cases) + 1)
+	for _, s := range outageSeries() {
+		all = append(all, shifted(s, outageHour.Sub(origin)))
+	}
 	for _, name := range slices.Sorted(maps.Keys(backends)) {
 		t.Run(name, func(t *testing.T) {
 			client, err := prometheus.New(prometheus.Config{URL: backends[name](t, all)})
@@ -69,6 +73,7 @@ func TestConformanceBackends(t *testing.T) {
 			for i, tc := range cases {
 				t.Run(tc.name, func(t *testing.T) { tc.check(t, client, hourOf(i)) })
 			}
+			t.Run("Outages", func(t *testing.T) { checkOutages(t, client, outageHour) })
 			if name == "Thanos" {
 				t.Run("Unmerged", func(t *testing.T) { checkUnmerged(t, client) })
 			}

@@ -6,16 +6,22 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
-const healthField = "healthQuery"
+const (
+	healthField = "healthQuery"
+
+	// maxSteps keeps a request within Prometheus's limit of 11,000 points for a series.
+	maxSteps = 10_000
+)
 
 // Outages returns the doubts that the meter's exporters raise about a window. Ask before
 // reading the usage, so that data arriving in between cannot hide an outage.
 //
 // A doubt's UnknownMinutes include those of earlier hours that could not know of the outage,
-// so they can exceed the window.
+// so they can exceed the window. They are zero if a later hour reports them.
 func (m *Meter) Outages(ctx context.Context, w series.Window) ([]series.Doubt, error) {
 	if w.Minutes == 0 {
 		return nil, nil
@@ -29,13 +35,17 @@ func (m *Meter) Outages(ctx context.Context, w series.Window) ([]series.Doubt, e
 	if err := m.eachOf(ctx, "query", queries, from, to, outages.AddOwner); err != nil {
 		return nil, err
 	}
-	err = outages.DropReplaced(func(queries []string, from, to time.Time, visit func(*series.Series)) error {
-		return m.eachOf(ctx, "query", queries, from, to, visit)
-	})
-	if err != nil {
+	usage := m.reader(ctx, "query")
+	if err := outages.DropReplaced(usage); err != nil {
+		return nil, err
+	}
+	if err := outages.AddReturns(m.reader(ctx, healthField), usage); err != nil {
 		return nil, err
 	}
 	if err := m.eachOf(ctx, "query", outages.SourceQueries(), w.Start, w.End(), outages.AddSource); err != nil {
+		return nil, err
+	}
+	if err := outages.FindUnseen(usage); err != nil {
 		return nil, err
 	}
 	return outages.Doubts(), nil
@@ -87,14 +97,24 @@ func (m *Meter) readHealth(ctx context.Context, e *series.Exporters, only []seri
 
 // eachOf evaluates queries at each minute of a period, including both ends.
 func (m *Meter) eachOf(ctx context.Context, field string, queries []string, from, to time.Time, visit func(*series.Series)) error {
-	for _, expr := range queries {
-		err := m.each(ctx, field, prometheus.Query{Expr: expr, Start: from, End: to, Step: time.Minute}, func(s *series.Series) error {
-			visit(s)
-			return nil
-		})
-		if err != nil {
-			return err
+	return m.reader(ctx, field)(queries, from, to, time.Minute, visit)
+}
+
+// reader returns a Reader whose errors name a field.
+func (m *Meter) reader(ctx context.Context, field string) series.Reader {
+	return func(queries []string, from, to time.Time, step time.Duration, visit func(*series.Series)) error {
+		for _, expr := range queries {
+			for start := from; !start.After(to); start = start.Add(maxSteps * step) {
+				q := prometheus.Query{Expr: expr, Start: start, End: hour.Earlier(to, start.Add((maxSteps-1)*step)), Step: step}
+				err := m.each(ctx, field, q, func(s *series.Series) error {
+					visit(s)
+					return nil
+				})
+				if err != nil {
+					return err
+				}
+			}
 		}
+		return nil
 	}
-	return nil
 }

@@ -35,7 +35,7 @@ func (t *trialDoubts) add(h time.Time, d series.Doubt) {
 		t.unhealthy = append(t.unhealthy, h)
 		return
 	}
-	if !d.AllNamespaces && len(t.only) > 0 && !slices.Contains(t.only, d.Namespace) {
+	if !d.AllNamespaces && d.Cause != series.UntracedOutage && len(t.only) > 0 && !slices.Contains(t.only, d.Namespace) {
 		return
 	}
 	sum := t.causes[d.Cause]
@@ -59,6 +59,10 @@ func (t *trialDoubts) warnings(d *series.Definition, unit string) []string {
 	for _, cause := range slices.Sorted(maps.Keys(t.causes)) {
 		sum := t.causes[cause]
 		text := fmt.Sprintf("the usage of %s is doubtful (%s) in %s", sum.subject(), cause, collection.DescribeHours(sum.hours))
+		if cause == series.Overbilled {
+			warnings = append(warnings, fmt.Sprintf("%s, with up to %s %s counted too much: %s", text, d.Quantity(sum.atStake), unit, sum.detail))
+			continue
+		}
 		if sum.atStake.Sign() > 0 {
 			text += fmt.Sprintf(", with about %s %s left out", d.Quantity(sum.atStake), unit)
 		}

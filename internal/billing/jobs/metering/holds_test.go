@@ -221,3 +221,22 @@ func testRecreated(f *fixture, server *promtest.Server) {
 	f.wantEvents()
 	f.replay("5h")
 }
+
+// From 00:30 to 02:20, the value is a million too high. Two final hours cannot know that.
+func testOverbilled(f *fixture, server *promtest.Server) {
+	wrong := rising("inflated", "-2h", "9h")
+	for i := 150; i < 260; i++ {
+		wrong.Samples[i].Value += 1e6
+	}
+	server.Load(f, wrong)
+	f.meter("m", counter("inflated"))
+	f.run("2h")
+	f.wantUsage("shop", "0 1000060", "1 60")
+	f.wantEvents()
+	f.run("3h")
+	f.wantDoubts("2 shop overbilled held 999999 120")
+	f.wantEvents("Warning UsageHeld", "Warning UsageUncounted")
+	f.run("6h")
+	f.wantDoubts("2 shop overbilled 999999 120")
+	f.wantEvents("Warning HourIncomplete")
+}

@@ -57,7 +57,7 @@ func TestRuns(t *testing.T) {
 		"UnsuitableRate": testUnsuitableRate, "HoldExpires": testHoldExpires, "HoldIsReleased": testHoldIsReleased,
 		"HoldKeepsItsDivisor": testHoldKeepsItsDivisor, "HoldSurvivesLostData": testHoldSurvivesLostData, "HoldOfFailingMeter": testHoldOfFailingMeter,
 		"HeldCounter": testHeldCounter, "HeldCounterOfEarlierRelease": testHeldCounterOfEarlierRelease, "HeldCounterCarries": testHeldCounterCarries,
-		"LateGauge": testLateGauge, "Recreated": testRecreated, "SeededFaults": testSeededFaults,
+		"LateGauge": testLateGauge, "Recreated": testRecreated, "SeededFaults": testSeededFaults, "Overbilled": testOverbilled,
 		"MinimumCarries": testMinimumCarries, "LateMinimum": testLateMinimum, "MinimumGap": testMinimumGap, "HeldMinimum": testHeldMinimum, "MinimumRounding": testMinimumRounding,
 	} {
 		t.Run(name, func(t *testing.T) { test(newFixture(t, server), server) })

@@ -90,7 +90,7 @@ func testSeededFaults(f *fixture, server *promtest.Server) {
 		if billed > w.Consumed || len(w.Faults) == 0 && w.Certain() && billed != w.Observed {
 			f.Errorf("%s: billed %d of %d thousandths", w, billed, w.Consumed)
 		}
-		doubted := f.milli(`SELECT sum(at_stake + unknown_minutes * $2::numeric / 1000) FROM custom_doubts WHERE namespace = $1`, w.Namespace, w.Interval)
+		doubted := f.milli(`SELECT sum(at_stake + unknown_minutes * $2::numeric / 1000) FROM custom_doubts WHERE namespace = $1 AND cause <> 'overbilled'`, w.Namespace, w.Interval)
 		unexplained += max(0, w.Shown()-int64(len(w.Series))*w.Interval-billed-doubted)
 	}
 	// Uncounted usage is stored per hour, not per namespace.

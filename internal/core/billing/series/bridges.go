@@ -8,8 +8,13 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
-// shortLife is the time in milliseconds within which a scrape interval of a minute is over 1%.
-const shortLife = 100 * minuteMillis
+const (
+	// shortLife is the time in milliseconds within which a scrape interval of a minute is over 1%.
+	shortLife = 100 * minuteMillis
+
+	// sampleJitter is by how many milliseconds cAdvisor can date a sample before its scrape.
+	sampleJitter = 20_000
+)
 
 // A bridge is an increase that can have begun before the hour.
 type bridge struct {
@@ -28,13 +33,16 @@ type bridges struct {
 	// of gaps, or else of all earlier hours. rest is that of the hours within gaps.
 	used, first, rest decimal.Decimal
 
-	started  int64 // When the counters started. It is zero for gaps.
-	preceded bool  // There is a minimum before that, of a workload whose use is unknown.
+	started int64 // When the counters started. It is zero unless they are young.
+
+	// uncertain means that the deduction is uncounted. Otherwise it is at most one scrape
+	// interval in the life of a counter, and the earlier use is known.
+	uncertain bool
 }
 
 // covered returns how much the earlier hours have billed beyond their increases.
 func (b *bridges) covered() decimal.Decimal {
-	if b.preceded || b.used.Cmp(b.first) >= 0 {
+	if b.used.Cmp(b.first) >= 0 {
 		return b.rest
 	}
 	return b.rest.Add(b.first.Sub(b.used))
@@ -52,6 +60,9 @@ func (m *Minimums) Earlier(read func(w Window, add func(*Series) error) error) e
 		return err
 	}
 	if err := m.findCrossings(); err != nil {
+		return err
+	}
+	if err := m.findOverhangs(); err != nil {
 		return err
 	}
 	start := m.counters.window.Start
@@ -82,7 +93,8 @@ func (m *Minimums) addEarlier(h time.Time, s *Series) {
 	}
 	for _, sample := range s.Samples {
 		*sum = sum.Add(sample.Value.Mul(secondsPerMinute))
-		b.preceded = b.preceded || sample.At < b.started-clockSlack && sample.Value.Sign() > 0
+		// A minimum before the start is that of a predecessor, whose use is unknown.
+		b.uncertain = b.uncertain || sample.At < b.started-clockSlack && sample.Value.Sign() > 0
 	}
 }
 
@@ -103,7 +115,7 @@ func (m *Minimums) findGaps() error {
 		from := hour.Of(time.UnixMilli(w.bridge.from))
 		b := m.bridges[*one.key]
 		if b == nil {
-			b = &bridges{from: from}
+			b = &bridges{from: from, uncertain: true}
 			m.bridges[*one.key] = b
 		}
 		b.steps = append(b.steps, w.bridge)
@@ -150,6 +162,61 @@ func (m *Minimums) findCrossings() error {
 	return nil
 }
 
+// noteSpan marks a counter that needs the samples of the previous hour for [Minimums.findOverhangs].
+// samples are those of one copy, until the end of the hour.
+func (c *Counters) noteSpan(one *counter, samples []Sample) {
+	earlier := between(samples, 0, c.start)
+	if len(earlier) == 0 {
+		return
+	}
+	one.ending = !one.outlasts && one.last < c.end-minuteMillis
+	one.stretched = one.stretched || samples[len(samples)-1].At-earlier[len(earlier)-1].At > c.end-c.start+sampleJitter
+}
+
+// overhanging returns the workloads whose increases can cover more time than their minimum: it ends
+// within the hour, or scrapes failed just before the hour.
+func (m *Minimums) overhanging() map[*Key]*bridges {
+	c := m.counters
+	previous := c.window.Start.Add(-hour.Length)
+	found := map[*Key]*bridges{}
+	for _, one := range c.all {
+		lasting := m.lasting[*one.key]
+		if one.last < c.start || lasting && !one.stretched {
+			continue
+		}
+		// A young counter's value includes older hours, which can hide what the previous one has covered.
+		b := m.bridges[*one.key]
+		if b == nil || b.started != 0 && b.from.Before(previous) && one.first < c.start-leadMillis {
+			found[one.key] = &bridges{from: previous, uncertain: lasting}
+		}
+	}
+	return found
+}
+
+// findOverhangs adds the first increases of the overhanging workloads.
+func (m *Minimums) findOverhangs() error {
+	c := m.counters
+	found := m.overhanging()
+	for _, one := range c.all {
+		b := found[one.key]
+		if b == nil || one.carried {
+			continue
+		}
+		w, err := c.walk(one, nil)
+		if err != nil {
+			return err
+		}
+		if !m.reduced {
+			b.used = b.used.Add(w.spent)
+		}
+		if w.bridge.from > 0 && w.bridge.amount.Sign() > 0 {
+			b.steps = append(b.steps, w.bridge)
+			m.bridges[*one.key] = b
+		}
+	}
+	return nil
+}
+
 // deductCovered lowers the bridges by what the minimum of the earlier hours has covered. It is
 // unknown in which hour they were used, so this is the lowest reading.
 func (r *raising) deductCovered(row *Row) {
@@ -165,7 +232,7 @@ func (r *raising) deductCovered(row *Row) {
 		}
 		taken = taken.Add(amount.Sub(row.deduct(step.minute, amount)))
 	}
-	if b.steps[0].gap {
+	if b.uncertain {
 		r.uncounted.Add(Finding{taken, len(b.steps), row.Key})
 	}
 }

@@ -33,6 +33,7 @@ type Counters struct {
 
 	window            Window
 	cAdvisor          bool
+	hasMinimum        bool
 	ignored, distinct []string
 
 	all           []*counter // In the order of the result.
@@ -63,11 +64,14 @@ type counter struct {
 	hashes                         labelHashes
 	shape, name, cgroup, container uint64        // Hashes; zero for a missing label.
 	merged                         *mergedCopies // Nil unless it includes undeclared copies.
+	crossing                       *crossing     // Nil unless it falls in the hour.
 
 	anchored  bool // The counter's value at the start of the hour is known.
 	outlasts  bool // It has a sample after the hour.
 	returned  bool // That value is from before the lead.
 	irregular bool // It has a fall or an outlier, which earlier samples can explain.
+	ending    bool // The meter has a minimum, and the samples end within the hour.
+	stretched bool // The meter has a minimum, and the increases cover more time than the hour.
 	carried   bool // It only holds an increase that the previous hour missed; see Carry.
 	fromZero  bool // It started at zero, so its first sample is an increase.
 }
@@ -81,7 +85,8 @@ type part struct {
 // NewCounters returns an empty hour. s is the parsed query of d.
 func NewCounters(d *Definition, s Selector, w Window, spool Spool) *Counters {
 	return &Counters{
-		table: newTable(d, w, spool), window: w, cAdvisor: s.cAdvisor(), ignored: slices.Concat(replicaLabels, d.IgnoreLabels),
+		table: newTable(d, w, spool), window: w, cAdvisor: s.cAdvisor(), hasMinimum: d.MinimumQuery != "",
+		ignored:  slices.Concat(replicaLabels, d.IgnoreLabels),
 		distinct: d.DistinctLabels, byID: map[digest]*counter{}, tenures: tenures{}, leftOut: map[share]decimal.Decimal{},
 		bursts: bursts{dropped: map[share]Finding{}, billed: map[string]decimal.Decimal{}},
 	}
@@ -122,7 +127,10 @@ func (c *Counters) Add(s *Series) error {
 	// lead. Otherwise another copy could have a higher sample just before the lead, which was not
 	// read.
 	one.anchored = one.anchored || len(between(s.Samples, c.start-leadMillis+maxSkew, c.start)) > 0
-	one.irregular = one.irregular || hasFall(s.Samples) || hasOutlier(s.Samples)
+	c.noteIrregular(one, s.Samples)
+	if c.hasMinimum {
+		c.noteSpan(one, beforeEnd)
+	}
 	if c.wantsEarlier(one) && one.labels == (span{}) {
 		if one.labels, err = c.putLabels(c.searchable(labels)); err != nil {
 			return err
@@ -132,6 +140,14 @@ func (c *Counters) Add(s *Series) error {
 		c.tenures.add(one, s.Samples, c.end-minuteMillis)
 	}
 	return c.addPart(one, s)
+}
+
+func (c *Counters) noteIrregular(one *counter, samples []Sample) {
+	falls := hasFall(samples)
+	one.irregular = one.irregular || falls || hasOutlier(samples)
+	if falls && one.crossing == nil {
+		one.crossing = newCrossing(samples, c.bounds)
+	}
 }
 
 // admit checks a series that has samples in the hour. It returns false if the series cannot be billed.
@@ -263,13 +279,18 @@ func (c *Counters) addTo(one *counter, row *Row) error {
 	}
 	c.summary.Uncounted.Add(Finding{w.uncounted, 1, *one.key})
 	c.bursts.add(Finding{w.dropped, 1, *one.key})
+	if w.excess.amount.Sign() > 0 {
+		w.doubts = append(w.doubts, w.excess.doubt(c.start))
+	}
 	leftOut := w.uncounted
 	for _, d := range w.doubts {
 		d.Namespace = one.key.Namespace
 		d.Class = one.key.Class
 		d.Detail = fmt.Sprintf("a series of %.200q %s", one.key, d.Detail)
 		c.doubts.add(d)
-		leftOut = leftOut.Add(d.AtStake)
+		if d.Cause != Overbilled {
+			leftOut = leftOut.Add(d.AtStake)
+		}
 	}
 	if leftOut.Sign() > 0 {
 		c.leftOut[one.key.share()] = c.leftOut[one.key.share()].Add(leftOut)
@@ -290,12 +311,15 @@ func (c *Counters) walk(one *counter, p *profile) (walk, error) {
 		if err != nil {
 			return walk{}, fmt.Errorf("cannot read the samples of %s again: %w", one.key, err)
 		}
-		s := screen{bounds: c.bounds, samples: samples, starts: one.starts, hasCopies: hasCopies, kept: c.scratch.kept[:0]}
+		s := screen{bounds: c.bounds, samples: samples, starts: one.starts, hasCopies: hasCopies, crossing: one.crossing, kept: c.scratch.kept[:0]}
 		s.run()
 		c.scratch.kept = s.kept
 		w.uncounted = w.uncounted.Add(s.uncounted)
 		if i == 0 || s.dropped.Cmp(w.dropped) < 0 { // Another copy can confirm or refute it.
 			w.dropped = s.dropped
+		}
+		if s.excess.amount.Cmp(w.excess.amount) > 0 { // The highest copy was billed.
+			w.excess = s.excess
 		}
 		if s.doubt.Cause != "" {
 			w.doubts = append(w.doubts, s.doubt)

@@ -109,7 +109,9 @@ func measureWorkload(t *testing.T, w *countertest.Workload) (billed, reported de
 		billed = billed.Add(summary.Total)
 		reported = reported.Add(summary.Uncounted.Amount)
 		for _, d := range summary.Doubts {
-			reported = reported.Add(d.AtStake).Add(decimal.FromMicros(int64(d.UnknownMinutes) * w.Interval * 1000))
+			if d.Cause != series.Overbilled {
+				reported = reported.Add(d.AtStake).Add(decimal.FromMicros(int64(d.UnknownMinutes) * w.Interval * 1000))
+			}
 			if len(w.Faults) == 0 {
 				t.Errorf("%s: got the doubt %+v", w, d)
 			}

@@ -19,9 +19,18 @@ const (
 	Ambiguous     Cause = "ambiguous"      // A burst next to the end or restart of a counter looks like a spike or a dip.
 	SuspectedCopy Cause = "copies"         // Series that look like copies were counted once.
 	ExporterDown  Cause = "exporter_down"  // An exporter was not scraped.
+
+	// UntracedOutage means that an exporter without series of any namespace was not scraped. The
+	// doubt has no namespace.
+	UntracedOutage Cause = "untraced_outage"
+
+	// Overbilled means that a counter took back a rise that may have been billed. AtStake is the excess,
+	// and UnknownMinutes is how long before the hour the counter rose.
+	Overbilled Cause = "overbilled"
 )
 
-// A Doubt says that a namespace may have used more in an hour than its rows have.
+// A Doubt says that a namespace may have used more in an hour than its rows have or, if it is
+// [Overbilled], less in this or an earlier one.
 type Doubt struct {
 	Namespace string
 	Class     string // Empty if the series have none, or if it is unknown.

@@ -9,7 +9,8 @@ import (
 const hourMillis = charge.MinutesPerHour * minuteMillis
 
 // Gaps calls visit with the identifying labels of the counters that need earlier samples, at
-// most size at a time: those without a recent sample before the hour, and irregular ones.
+// most size at a time: those without a recent sample before the hour, irregular ones, and those
+// whose first increase is compared with the previous hour's minimum.
 func (c *Counters) Gaps(size int, visit func([]Labels) error) error {
 	wanting := slices.DeleteFunc(slices.Clone(c.all), func(one *counter) bool { return !c.wantsEarlier(one) })
 	return c.eachBatch(wanting, size, visit)
@@ -32,7 +33,7 @@ func (c *Counters) eachBatch(counters []*counter, size int, visit func([]Labels)
 }
 
 func (c *Counters) wantsEarlier(one *counter) bool {
-	return one != nil && one.last >= c.start && (!one.anchored || one.irregular)
+	return one != nil && one.last >= c.start && (!one.anchored || one.irregular || one.ending || one.stretched)
 }
 
 // HoursToRead takes the last value of a series in each hour before this one. It returns the ends
@@ -53,10 +54,15 @@ func (c *Counters) HoursToRead(hourly *Series) []int64 {
 			ends = append(ends, sample.At)
 		}
 	}
+	if one.irregular || one.ending || one.stretched {
+		ends = append(ends, c.start)
+	}
 	if !one.irregular {
 		return ends
 	}
-	ends = append(ends, c.start)
+	if one.crossing != nil {
+		one.crossing.add(hourly.Samples)
+	}
 	// A process that has not restarted has not been reset either, however long its dip is.
 	before := c.start
 	for _, sample := range slices.Backward(between(hourly.Samples, c.historyOf(one)+leadMillis+1, c.start)) {

@@ -16,14 +16,15 @@ const (
 	instanceLabel = "instance"
 	pathLabel     = "metrics_path" // Tells a kubelet's targets apart.
 	podLabel      = "pod"
+	nodeLabel     = "node"
 )
 
 // MaxAbsence is for how long an exporter can be absent before it counts as removed.
-const MaxAbsence = 24 * time.Hour
+const MaxAbsence = 31 * 24 * time.Hour
 
 // The minutes that are read around a window to tell an outage from a new or a removed target.
 const (
-	historyMinutes   = int(MaxAbsence / time.Minute)
+	historyMinutes   = 24 * 60
 	lookaheadMinutes = 3 * 60
 )
 
@@ -39,12 +40,14 @@ func (d *Definition) Targets() (s Selector, ok bool) {
 // DownQueries returns queries for the targets that the health query reads and that are down.
 func (d *Definition) DownQueries() []string {
 	var queries []string
-	for _, s := range Selectors(d.HealthQuery) {
-		if s.Metric() == upMetric {
-			queries = append(queries, s.String()+" == 0")
-		}
+	for _, s := range upSelectors(d.HealthQuery) {
+		queries = append(queries, s.String()+" == 0")
 	}
 	return queries
+}
+
+func upSelectors(query string) []Selector {
+	return slices.DeleteFunc(Selectors(query), func(s Selector) bool { return s.Metric() != upMetric })
 }
 
 // Healthy reports whether a sample of the health query means health.
@@ -95,7 +98,8 @@ type exporter struct {
 	timeline
 
 	instances []string
-	narrowing Label // Selects its series and few others.
+	narrowing Label  // Selects its series and few others.
+	node      string // The name of its node, if it is a kubelet. Empty for the target of a pod.
 }
 
 // Exporters collects the health of a meter's exporters in and around a window.
@@ -146,7 +150,7 @@ func (e *Exporters) key(ls Labels) exporterKey {
 			key.name += instance[port:]
 		}
 	default:
-		key.name = ls.Get("node") + "/" + instance
+		key.name = ls.Get(nodeLabel) + "/" + instance
 	}
 	return key
 }
@@ -166,6 +170,9 @@ func (e *Exporters) Add(s *Series) {
 	target := exporterIn(e.targets, key)
 	if instance := s.Labels.Get(instanceLabel); instance != "" && !slices.Contains(target.instances, instance) {
 		target.instances = append(target.instances, instance)
+	}
+	if s.Labels.Get(podLabel) == "" {
+		target.node = cmp.Or(s.Labels.Get(nodeLabel), s.Labels.Get(instanceLabel))
 	}
 	for _, name := range []string{jobLabel, instanceLabel, podLabel} {
 		if value := s.Labels.Get(name); value != "" {
@@ -235,7 +242,7 @@ func (e *Exporters) Unsteady() (labels []Label, from, to time.Time) {
 		}
 	}
 	for _, job := range e.jobs {
-		if e.has(&job.timeline, stateDown) {
+		if e.has(&job.timeline, stateDown) || job.at(0) == stateAbsent {
 			labels = append(labels, job.narrowing)
 		}
 	}

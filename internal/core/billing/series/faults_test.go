@@ -94,6 +94,7 @@ func TestLowestReading(t *testing.T) {
 	}
 	device := steady("", 1e6, 10)
 	idle := steady(web, 0, 0)
+	tooHigh := func(from int) line { return old.rising(from, 20, old.values[from]+1e6, 30) }
 	crashing := idle
 	uneven := old
 	for minute := -130; minute < 130; minute++ {
@@ -136,12 +137,26 @@ func TestLowestReading(t *testing.T) {
 		"Workers":              {lines: []line{workers}, want: "a=900 a:repeated_falls=2700+0m"},
 		"OtherNamespaceIsFine": {lines: []line{workers, steady("namespace=b", 500, 1)}, want: "a=900 b=60 a:repeated_falls=2700+0m"},
 
-		"OnlyRequestEndsSeries": {lines: []line{idle.rising(12, 14, 20000, 0).without(14, 130)}, want: "a=20000"},
+		"OnlyRequestEndsSeries":  {lines: []line{idle.rising(12, 14, 20000, 0).without(14, 130)}, want: "uncounted=20000 a:ambiguous=20000+0m"},
+		"OnlyRequestIsConfirmed": {lines: []line{idle.rising(12, 16, 20000, 0).without(16, 130)}, want: "a=20000"},
+		"ShortPodEndsWithBurst":  {lines: []line{idle.without(-130, 9).rising(12, 14, 20000, 0).without(14, 130)}, want: "uncounted=20000"},
+		"BusyShortPod":           {lines: []line{idle.without(-130, 11).rising(12, 14, 20000, 0).without(14, 130)}, want: "a=20000"},
+		"IdleSpikeEndsSeries":    {lines: []line{steady(web, 9000, 0).rising(0, 2, 12000, 0).without(2, 130)}, want: "uncounted=3000 a:ambiguous=3000+0m"},
 		"OnlyRequestThenRestart": {
-			lines: []line{idle.rising(20, 22, 50000, 0)}, starts: []string{web + " 0s:@-720h 22m30s:@22m"}, want: "a=50000",
+			lines: []line{idle.rising(20, 22, 50000, 0)}, starts: []string{web + " 0s:@-720h 22m30s:@22m"}, want: "uncounted=50000 a:ambiguous=50000+0m",
 		},
-		"RestartBetweenBursts": {lines: []line{idle.rising(10, 40, 50000, 0).rising(40, 130, 200, 0)}, want: "a=50000 uncounted=200"},
-		"BurstAboveOldLevel":   {lines: []line{steady(web, 3000, 0).rising(10, 40, 0, 0).rising(40, 130, 5000, 0)}, want: "a=2000 uncounted=3000 a:ambiguous=3000+0m"},
+
+		// The value is 1,000,000 too high until minute 20, and the hour of its rise has billed that.
+		"BilledSpike":              {lines: []line{tooHigh(-10)}, want: "a=1770 uncounted=1296600.5 a:overbilled=999970+10m"},
+		"BilledSpikeWithStartTime": {lines: []line{tooHigh(-10)}, starts: oldStart, want: "a=600 uncounted=1170 a:overbilled=999970+10m"},
+		"BilledSpikeOfHours":       {lines: []line{tooHigh(-100)}, want: "a=1770 uncounted=1296600.5 a:overbilled=999970+120m"},
+		"BilledSpikeOfIdleCounter": {lines: []line{idle.rising(-10, 20, 50000, 0)}, starts: oldStart, want: "a:overbilled=50000+10m"},
+		"BilledSpikeIsOutgrown":    {lines: []line{old.rising(-10, 55, old.values[-10]+1000, 30)}, want: "a=1770 uncounted=1297650.5 a:overbilled=970+10m"},
+		"BilledSpikeIsNetted":      {lines: []line{old.rising(-10, 30, old.values[-10]+600, 30)}, want: "a=1200 uncounted=540"},
+		"EarlierBurstThenRestart":  {lines: []line{idle.rising(-10, 20, 50000, 0)}},
+		"EarlierBurstThenDip":      {lines: []line{tooHigh(-10).rising(21, 130, old.values[21]+1e6, 30)}, want: "a=1800"},
+		"RestartBetweenBursts":     {lines: []line{idle.rising(10, 40, 50000, 0).rising(40, 130, 200, 0)}, want: "a=50000 uncounted=200"},
+		"BurstAboveOldLevel":       {lines: []line{steady(web, 3000, 0).rising(10, 40, 0, 0).rising(40, 130, 5000, 0)}, want: "a=2000 uncounted=3000 a:ambiguous=3000+0m"},
 		"SmallBurstEndsSeries": {
 			lines: []line{steady(web, 5.5, 0).with(20, 6).without(21, 130), {"namespace=a,pod=db", old.values}}, want: "a=1800 uncounted=0.5",
 		},

@@ -1,6 +1,10 @@
 package series
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
+)
 
 // The durations, in minutes, that tell an outage from ordinary churn.
 const (
@@ -67,26 +71,53 @@ func (e *Exporters) split(minutes []int) (earlier, within []int) {
 type outage struct {
 	*exporter
 
-	minutes  []int // Those that the window reports.
+	minutes  []int // Those that the window reports. There are none if a later hour reports them.
+	began    int   // Its first minute.
 	from, to int   // The series between these minutes show whose usage it was.
 	observed bool  // The exporter was healthy before or after it.
 
 	absence *gap // Not nil if a new target of the same name may have ended it.
+
+	related   bool     // The exporter had series of the meter, though not next to the outage.
+	scheduled []string // The namespaces of the pods that came to its node meanwhile.
 }
 
-// outage reports the minutes before the window too, if hidden says that their own hour could
-// not know of the outage, or if they were too few.
-func (e *Exporters) outage(x *exporter, g gap, hidden bool) outage {
-	const margin = graceMinutes + 1
-	earlier, within := e.split(g.minutes)
-	o := outage{exporter: x, minutes: within, from: g.minutes[0] - margin, to: g.minutes[len(g.minutes)-1] + margin, observed: g.wasHealthy || g.ended}
-	if hidden || len(earlier) <= graceMinutes {
-		o.minutes = slices.Concat(earlier, within)
+// ownerMargin is for how many minutes around an outage series show whose usage it was.
+const ownerMargin = graceMinutes + 1
+
+func newOutage(x *exporter, g gap, reported []int) outage {
+	o := outage{
+		exporter: x, minutes: reported, began: g.minutes[0], observed: g.wasHealthy || g.ended,
+		from: g.minutes[0] - ownerMargin, to: g.minutes[len(g.minutes)-1] + ownerMargin,
 	}
 	if !g.wasHealthy {
-		o.from = max(o.from, -margin)
+		o.from = max(o.from, -ownerMargin)
 	}
 	return o
+}
+
+// upTo returns the ascending minutes that are not after last.
+func upTo(minutes []int, last int) []int {
+	n, _ := slices.BinarySearch(minutes, last+1)
+	return minutes[:n]
+}
+
+// settles reports whether the hour that ends with a minute reports a gap up to there, whenever
+// it is measured. It cannot if the gap is still short, or if the target looks removed while the
+// hour is held. A later hour reports those minutes, so that each counts once.
+func (g gap) settles(t *timeline, end int) bool {
+	n := len(upTo(g.minutes, end))
+	return n > graceMinutes && !slices.ContainsFunc(upTo(g.minutes[n-1:], end+lookaheadMinutes), func(minute int) bool { return t.at(minute) == stateAbsent })
+}
+
+// unsettled returns the minutes of a gap that the hours until the minute last leave to a later one.
+func (g gap) unsettled(t *timeline, last int) []int {
+	for end := last; end >= g.minutes[0]; end -= charge.MinutesPerHour {
+		if g.settles(t, end) {
+			return g.minutes[len(upTo(g.minutes, end)):]
+		}
+	}
+	return g.minutes
 }
 
 func (e *Exporters) outages() []outage {
@@ -100,7 +131,7 @@ func (e *Exporters) outages() []outage {
 	if e.def.HealthQuery == "" {
 		all = append(all, e.jobOutages(&exporter{timeline: e.listed})...)
 	}
-	return slices.DeleteFunc(all, func(o outage) bool { return len(o.minutes) == 0 })
+	return all
 }
 
 func (e *Exporters) targetOutages(x *exporter) []outage {
@@ -109,32 +140,66 @@ func (e *Exporters) targetOutages(x *exporter) []outage {
 		short   []int
 	)
 	for _, g := range e.gaps(&x.timeline) {
-		earlier, within := e.split(g.minutes)
+		_, within := e.split(g.minutes)
 		down := g.with(&x.timeline, stateDown)
 		switch {
 		case !g.ended && x.at(g.minutes[len(g.minutes)-1]) == stateAbsent:
 			// It was removed, unless another took over after a long failure.
-			if len(down) > removalMinutes && down[len(down)-1] > 0 && e.replaced(x, down[len(down)-1]) {
-				g.minutes = down
-				outages = append(outages, e.outage(x, g, true))
+			if len(down) > removalMinutes && down[len(down)-1] > graceMinutes && e.replaced(x, down[len(down)-1]) {
+				outages = append(outages, e.failure(x, g, down))
 			}
 		case g.ended && !g.wasHealthy && len(g.minutes) <= startMinutes && !e.blank(g.minutes[0]-1):
 			// It is new.
 		case len(g.minutes) <= graceMinutes:
 			short = append(short, within...)
 		default:
-			// While it was absent, it looked removed.
-			_, downWithin := e.split(down)
-			returns := g.ended && g.back <= e.window.Minutes || len(downWithin) > 0
-			o := e.outage(x, g, returns && len(earlier) > 0 && x.at(earlier[len(earlier)-1]) == stateAbsent)
+			o := newOutage(x, g, e.reported(x, g))
 			o.absence = g.removal(len(down))
-			outages = append(outages, o)
+			if len(within)+len(o.minutes) > 0 {
+				outages = append(outages, o)
+			}
 		}
 	}
 	if len(short) > flappingMinutes {
-		outages = append(outages, e.outage(x, gap{minutes: short, wasHealthy: true}, false))
+		outages = append(outages, newOutage(x, gap{minutes: short, wasHealthy: true}, short))
 	}
 	return outages
+}
+
+// reported returns the minutes of a target's gap that the window reports.
+func (e *Exporters) reported(x *exporter, g gap) []int {
+	end := e.window.Minutes
+	if (!g.ended || g.back > end) && !g.settles(&x.timeline, end) {
+		return nil
+	}
+	return e.withoutJobOutages(x, upTo(g.unsettled(&x.timeline, 0), end))
+}
+
+// failure returns the outage of a target that was down and then replaced. The hour in which its
+// successor can first have appeared reports it.
+func (e *Exporters) failure(x *exporter, g gap, down []int) outage {
+	last := down[len(down)-1]
+	var reported []int
+	if last-graceMinutes <= e.window.Minutes {
+		reported = e.withoutJobOutages(x, upTo(g.unsettled(&x.timeline, 0), last))
+	}
+	g.minutes = down
+	return newOutage(x, g, reported)
+}
+
+// withoutJobOutages removes the minutes that other hours report as an outage of x's job.
+func (e *Exporters) withoutJobOutages(x *exporter, minutes []int) []int {
+	minutes = slices.Clone(minutes)
+	for _, run := range e.failedRuns(e.jobs[exporterKey{job: x.job, path: x.path}]) {
+		if e.def.HealthQuery == "" && run.minutes[len(run.minutes)-1] <= 0 {
+			continue // To its own hours, the job may have looked removed.
+		}
+		minutes = slices.DeleteFunc(minutes, func(minute int) bool {
+			_, found := slices.BinarySearch(run.minutes, minute)
+			return found && (minute <= 0 || minute > e.window.Minutes)
+		})
+	}
+	return minutes
 }
 
 // replaced reports whether another target of x's job appeared at about a minute.
@@ -149,21 +214,39 @@ func (e *Exporters) replaced(x *exporter, minute int) bool {
 }
 
 // jobOutages returns the times in which a job had targets, but no healthy one. They cover an
-// exporter that is replaced while it is down. A job without targets may have been scaled to zero.
+// exporter that is replaced while it is down.
 func (e *Exporters) jobOutages(job *exporter) []outage {
 	var outages []outage
-	for _, g := range e.gaps(&job.timeline) {
-		for _, run := range runs(g.with(&job.timeline, stateDown)) {
-			_, within := e.split(run)
-			last := run[len(run)-1]
-			resumed := g.ended && g.back <= last+graceMinutes+1
-			removed := !resumed && last != g.minutes[len(g.minutes)-1]
-			if len(run) > graceMinutes && len(within) > 0 && (!removed || e.def.HealthQuery != "") {
-				outages = append(outages, e.outage(job, gap{minutes: run, wasHealthy: g.wasHealthy, ended: g.ended}, false))
-			}
+	for _, run := range e.failedRuns(job) {
+		earlier, within := e.split(run.minutes)
+		switch {
+		case len(within) == 0:
+		case len(earlier)+len(within) <= graceMinutes:
+			outages = append(outages, newOutage(job, run, nil))
+		case len(earlier) <= graceMinutes:
+			outages = append(outages, newOutage(job, run, slices.Concat(earlier, within)))
+		default:
+			outages = append(outages, newOutage(job, run, within))
 		}
 	}
 	return outages
+}
+
+// failedRuns returns the long runs of minutes in which all targets of a job were down. A job
+// without targets may have been scaled to zero.
+func (e *Exporters) failedRuns(job *exporter) []gap {
+	var failed []gap
+	for _, g := range e.gaps(&job.timeline) {
+		for _, run := range runs(g.with(&job.timeline, stateDown)) {
+			last := run[len(run)-1]
+			resumed := g.ended && g.back <= last+graceMinutes+1
+			removed := !resumed && last != g.minutes[len(g.minutes)-1]
+			if len(run) > graceMinutes && (!removed || e.def.HealthQuery != "") {
+				failed = append(failed, gap{minutes: run, wasHealthy: g.wasHealthy, ended: g.ended})
+			}
+		}
+	}
+	return failed
 }
 
 // runs splits ascending minutes where more than graceMinutes lie between them.

@@ -18,6 +18,7 @@ type Minimums struct {
 	reduced  bool // The meter has a subtractQuery, so increases exceed what they have billed.
 
 	shapes  map[string][]keyShape // Of the counters, by namespace.
+	lasting map[Key]bool          // The workloads with a minimum in the last minute.
 	bridges map[Key]*bridges
 }
 
@@ -32,7 +33,7 @@ func (k Key) shape() keyShape {
 func NewMinimums(d *Definition, counters *Counters, spool Spool) *Minimums {
 	m := &Minimums{
 		least: NewGauges(d, counters.window, spool), counters: counters, reduced: d.SubtractQuery != "",
-		shapes: map[string][]keyShape{}, bridges: map[Key]*bridges{},
+		shapes: map[string][]keyShape{}, lasting: map[Key]bool{}, bridges: map[Key]*bridges{},
 	}
 	for _, one := range counters.all {
 		if !one.carried && !m.hasShape(*one.key) {
@@ -48,6 +49,9 @@ func (m *Minimums) hasShape(k Key) bool { return slices.Contains(m.shapes[k.Name
 func (m *Minimums) Add(s *Series) error {
 	for i := range s.Samples {
 		s.Samples[i].Value = s.Samples[i].Value.Mul(secondsPerMinute)
+	}
+	if n := len(s.Samples); n > 0 && s.Samples[n-1].At >= m.counters.end && s.Samples[n-1].Value.Sign() > 0 {
+		m.lasting[m.least.checker.key(s.Labels)] = true
 	}
 	return m.least.Add(s)
 }

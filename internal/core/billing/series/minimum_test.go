@@ -2,6 +2,7 @@ package series_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,17 @@ func level(first, last int, value string) string {
 	var text strings.Builder
 	for minute := first; minute <= last; minute++ {
 		fmt.Fprintf(&text, " %dm:%s", minute, value)
+	}
+	return text.String()
+}
+
+// scrapes returns a counter's samples a minute apart, from before the previous hour until a second.
+// The first is 10000.
+func scrapes(last, step int) string {
+	const first = -3650
+	var text strings.Builder
+	for second := first; second <= last; second += 60 {
+		fmt.Fprintf(&text, " %ds:%d", second, 10000+(second-first)/60*step)
 	}
 	return text.String()
 }
@@ -109,15 +121,44 @@ func TestMinimums(t *testing.T) {
 			counters: []string{a + " -110s:3610 -50s:3670 10s:3730 70s:3780"}, starts: []string{a + " 0s:@-62m"}, least: []string{a + level(-61, 1, "1")},
 			want: []string{"n/a 60: 10 50 0*58"},
 		},
+		"JobWithBusyFirstHour": {
+			reason:   "The first hour's use of 10000 does not offset the minimum of the second, which has covered the first increase.",
+			counters: []string{a + scrapes(70, 59) + " 119s:13707"}, starts: []string{a + " 0s:@-70m"}, least: []string{a + level(-69, 2, "1")},
+			want: []string{"n/a 120: 60*2 0*58"},
+		},
 		"Predecessor": {
-			reason:   "An earlier pod of the same name may have used the previous hour's minimum.",
+			reason:   "It is unknown whether an earlier pod of the same name has used the previous hour's minimum.",
 			counters: []string{a + " -110s:20 -50s:140 10s:260 70s:360"}, starts: []string{a + " 0s:@-2m"}, least: []string{a + level(-59, 1, "1")},
-			want: []string{"n/a 220: 120 100 0*58"},
+			want: []string{"n/a 100: 0 100 0*58"}, uncounted: 120,
 		},
 		"FirstScrapeInNextHour": {
 			reason:   "The previous hour has billed 60 without a sample.",
 			counters: []string{a + " 10s:50 70s:100"}, starts: []string{a + " 0s:@-40s"}, least: []string{a + level(0, 1, "1")},
 			want: []string{"n/a 60: 60 0*59"},
+		},
+		"EndsBelowItsMinimum": {
+			reason:   "The samples of this hour cover 170 seconds, but the workload ran for 120.",
+			counters: []string{a + scrapes(70, 59) + " 119s:13707"}, least: []string{a + level(-119, 2, "1")},
+			want: []string{"n/a 120: 60*2 0*58"},
+		},
+		"EndsBeforeItsFirstMinute": {
+			reason:   "The previous hour's minimum has covered the last increase.",
+			counters: []string{a + scrapes(10, 50)}, least: []string{a + level(-119, 0, "1")},
+		},
+		"EndsAboveItsMinimum": {
+			reason:   "The previous hour has billed its use, so nothing is deducted.",
+			counters: []string{a + scrapes(70, 90)}, least: []string{a + level(-119, 2, "1")},
+			want: []string{"n/a 180: 90*2 0*58"},
+		},
+		"FailedScrapesBeforeTheHour": {
+			reason:   "The samples of this hour cover 63 minutes.",
+			counters: []string{a + scrapes(-230, 59) + " 10s:13599 3550s:17080"}, least: []string{a + level(-119, 60, "1")},
+			want: []string{"n/a 3600: 60*60"}, uncounted: 236,
+		},
+		"RisesAboveItsMinimum": {
+			reason:   "A workload that continues pays for its increases in full.",
+			counters: []string{a + scrapes(-50, 30) + " 10s:11830 3550s:18910"}, least: []string{a + level(-119, 60, "1")},
+			want: []string{"n/a 7110: 30 0*58 7080"},
 		},
 		"GapWithoutMinimum": {
 			reason:   "Nothing was billed during the gap.",
@@ -128,6 +169,7 @@ func TestMinimums(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			d := tc.meter
 			d.Query = "used"
+			d.MinimumQuery = "least"
 			w := wholeHour(0)
 			if tc.minutes > 0 {
 				w.Minutes = tc.minutes
@@ -160,5 +202,41 @@ func TestMinimums(t *testing.T) {
 				t.Errorf("got %+v, want the doubt %q and %d uncounted", summary, tc.doubt, tc.uncounted)
 			}
 		})
+	}
+}
+
+// Workloads that use 99% of their minimum, without start times, pay exactly that minimum.
+func TestWorkloadsBelowTheirMinimumPayNoMore(t *testing.T) {
+	const a = "namespace=n,pod=a"
+	d := series.Definition{Query: "used", MinimumQuery: "least"}
+	for seed := range *seeds {
+		random := rand.New(rand.NewPCG(seed, 3))
+		first := 1 + random.IntN(100)
+		last := first + 1 + random.IntN([]int{5, 120}[random.IntN(2)])
+		interval := []int{15, 30, 60}[random.IntN(3)]
+		var text strings.Builder
+		for second := random.IntN(interval); second < 60*(last-first); second += interval {
+			fmt.Fprintf(&text, " %ds:%d", 60*first+second, 99*second)
+		}
+		samples := parse(t, a+text.String())
+		least := parse(t, a+level(first+1, last, "100"))
+		evaluate := func(w series.Window, add func(*series.Series) error) error {
+			return each(least, w.Start.Add(time.Minute), w.End(), add)
+		}
+
+		var billed decimal.Decimal
+		for n := range seededHours {
+			counters, err := read(t, d, wholeHour(n), samples, nil)
+			must(t, err)
+			minimums := series.NewMinimums(&d, counters, &memorySpool{})
+			must(t, evaluate(wholeHour(n), minimums.Add))
+			must(t, minimums.Earlier(evaluate))
+			summary, err := minimums.Rows(counters.Rows, func(*series.Row) error { return nil })
+			must(t, err)
+			billed = billed.Add(summary.Total)
+		}
+		if want := decimal.FromInt(int64(6000 * (last - first))); !billed.Equal(want) {
+			t.Errorf("from minute %d to %d, scraped every %ds: billed %s, want %s", first, last, interval, billed, want)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package series
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -36,9 +37,7 @@ func (o *Outages) OwnerQueries() (queries []string, from, to time.Time) {
 	first := e.horizon
 	last := -historyMinutes
 	for _, out := range o.outages {
-		for _, instance := range out.instances {
-			labels = append(labels, Label{instanceLabel, instance})
-		}
+		labels = append(labels, out.instanceLabels()...)
 		if len(out.instances) == 0 && out.job != "" {
 			labels = append(labels, Label{jobLabel, out.job})
 		}
@@ -92,6 +91,14 @@ func (o *Outages) AddSource(s *Series) {
 	}
 }
 
+func (x *exporter) instanceLabels() []Label {
+	labels := make([]Label, len(x.instances))
+	for i, instance := range x.instances {
+		labels[i] = Label{instanceLabel, instance}
+	}
+	return labels
+}
+
 // exports reports whether a series names x as its target.
 func (x *exporter) exports(ls Labels) bool {
 	path := ls.Get(pathLabel)
@@ -108,8 +115,11 @@ func (x *exporter) exports(ls Labels) bool {
 // exporter: the health query has it, nothing at all was healthy, or the query selects the job.
 func (o *Outages) concerns(out outage) bool {
 	d := o.exporters.def
-	return d.HealthQuery != "" || out.exporterKey == exporterKey{} ||
-		out.name == "" && slices.ContainsFunc(d.Sources(), func(s Selector) bool { return s.requires(jobLabel, out.job) })
+	return d.HealthQuery != "" || out.exporterKey == exporterKey{} || out.name == "" && d.selectsJob(out.job)
+}
+
+func (d *Definition) selectsJob(job string) bool {
+	return slices.ContainsFunc(d.Sources(), func(s Selector) bool { return s.requires(jobLabel, job) })
 }
 
 // affected returns the namespaces that an outage affects. "" stands for all.
@@ -127,36 +137,44 @@ func (o *Outages) affected(i int) []string {
 	case len(o.owners[i]) > 0 && gauge != "" && (len(namespaces) == 0 || d.rewritesOwner(gauge)):
 		return []string{""} // The query can join the series to any namespace.
 	}
-	return namespaces
+	return slices.Concat(namespaces, out.scheduled)
 }
 
-// Doubts returns at most one doubt for all namespaces, and then one for each that is affected.
+// Doubts returns at most one doubt for all namespaces, then at most one for the outages that
+// are traced to none, and then one for each namespace that is affected.
 func (o *Outages) Doubts() []Doubt {
-	unknown := map[string][]int{}
-	details := map[string]string{}
+	unknown := map[doubtKey][]int{}
+	details := map[doubtKey]string{}
+	add := func(key doubtKey, minutes []int, detail string) {
+		unknown[key] = append(unknown[key], minutes...)
+		details[key] = cmp.Or(details[key], detail)
+	}
+	general := doubtKey{cause: ExporterDown}
+	untraced := doubtKey{cause: UntracedOutage}
 	for minute := 1; minute <= o.exporters.window.Minutes; minute++ {
 		if o.exporters.blank(minute) {
-			unknown[""] = append(unknown[""], minute)
-			details[""] = EmptyHealth
+			add(general, []int{minute}, EmptyHealth)
 		}
 	}
 	for i, out := range o.outages {
-		for _, namespace := range o.affected(i) {
-			unknown[namespace] = append(unknown[namespace], out.minutes...)
-			if details[namespace] == "" {
-				details[namespace] = o.describe(out)
-			}
+		namespaces := o.affected(i)
+		detail := o.describe(out)
+		for _, namespace := range namespaces {
+			add(doubtKey{namespace: namespace, cause: ExporterDown}, out.minutes, detail)
+		}
+		if len(namespaces) == 0 && o.mayHideUsage(i) {
+			add(untraced, out.minutes, detail)
 		}
 	}
-	var all []Doubt
-	for _, namespace := range slices.Sorted(maps.Keys(unknown)) {
-		slices.Sort(unknown[namespace])
-		all = append(all, Doubt{
-			Namespace: namespace, AllNamespaces: namespace == "", Cause: ExporterDown,
-			UnknownMinutes: len(slices.Compact(unknown[namespace])), Detail: details[namespace],
-		})
+	if covered, found := unknown[general]; found && !slices.ContainsFunc(unknown[untraced], func(minute int) bool { return !slices.Contains(covered, minute) }) {
+		delete(unknown, untraced)
 	}
-	return all
+	all := doubts{}
+	for key, minutes := range unknown {
+		slices.Sort(minutes)
+		all.add(Doubt{Namespace: key.namespace, AllNamespaces: key == general, Cause: key.cause, UnknownMinutes: len(slices.Compact(minutes)), Detail: details[key]})
+	}
+	return all.sorted()
 }
 
 func (o *Outages) describe(out outage) string {
@@ -168,5 +186,5 @@ func (o *Outages) describe(out outage) string {
 		subject = fmt.Sprintf("job %.80q", out.job)
 	}
 	return fmt.Sprintf("%s was not scraped at %s; check it, or set a healthQuery that leaves it out",
-		subject, o.exporters.time(out.minutes[0]).UTC().Format(time.RFC3339))
+		subject, o.exporters.time(out.began).UTC().Format(time.RFC3339))
 }

@@ -17,6 +17,7 @@ type screen struct {
 	samples   []Sample
 	starts    *starts
 	hasCopies bool
+	crossing  *crossing // Nil unless the counter falls in the hour.
 	pace      pace
 
 	kept    []Sample
@@ -27,6 +28,7 @@ type screen struct {
 	uncounted decimal.Decimal
 	dropped   decimal.Decimal // The part of uncounted that real usage explains as well as a fault does.
 	doubt     Doubt           // Without a Cause if there is none.
+	excess    excess
 }
 
 func (s *screen) run() {
@@ -69,6 +71,9 @@ func (s *screen) fall(i int) int {
 	}
 
 	end, returns := s.endOfDip(i)
+	if !returns && (unchanged || !reachable) {
+		s.findExcess(low, unchanged)
+	}
 	switch {
 	case returns:
 		s.skipDip(i, end, reachable && !unchanged)
@@ -108,7 +113,7 @@ func (s *screen) reset(i int) int {
 }
 
 // finalJump returns the index of a jump that ends the kept samples and is not confirmed. A brief
-// repetition confirms a jump unless it is absurd.
+// repetition confirms a jump unless it is absurd, or the counter was idle.
 func (s *screen) finalJump() (first int, found bool) {
 	top := s.top()
 	first = len(s.kept) - 1
@@ -116,8 +121,26 @@ func (s *screen) finalJump() (first int, found bool) {
 		return first, true
 	}
 	first = s.epoch + plateauStart(s.kept[s.epoch:])
-	brief := len(s.kept)-first <= 2 || top.At-s.kept[first].At < trailMillis/2
-	return first, first > s.epoch && brief && s.pace.absurd(s.kept[first-1], s.kept[first])
+	if first == s.epoch {
+		return first, false
+	}
+	brief := top.At-s.kept[first].At < trailMillis/2
+	if brief && (s.idleUntil(first-1) || s.youngAndIdleUntil(first-1)) && s.pace.jumps(s.kept[first-1], s.kept[first]) {
+		return first, true
+	}
+	return first, (brief || len(s.kept)-first <= 2) && s.pace.absurd(s.kept[first-1], s.kept[first])
+}
+
+// idleUntil reports whether the counter had the value of kept[i] for the [Trail] before it.
+func (s *screen) idleUntil(i int) bool {
+	earlier := between(s.kept[s.epoch:i], 0, s.kept[i].At-trailMillis+1)
+	return len(earlier) > 0 && earlier[len(earlier)-1].Value.Equal(s.kept[i].Value)
+}
+
+// youngAndIdleUntil reports whether the counter has not changed from its first sample to kept[i],
+// which is a later one within the [Trail].
+func (s *screen) youngAndIdleUntil(i int) bool {
+	return i > s.epoch && s.kept[s.epoch].Value.Equal(s.kept[i].Value) && !s.idleUntil(i)
 }
 
 // spikeAbove returns the index of the first kept sample of a jump that low takes back.
@@ -263,10 +286,17 @@ func (s *screen) dropUnconfirmedJump() {
 			return
 		}
 	}
-	if first, found := s.finalJump(); found {
-		s.drop(s.kept[first].At, s.top().Value.Sub(s.kept[first-1].Value))
-		s.kept = s.kept[:first]
+	first, found := s.finalJump()
+	if !found {
+		return
 	}
+	rise := s.top().Value.Sub(s.kept[first-1].Value)
+	if first < len(s.kept)-1 && s.youngAndIdleUntil(first-1) {
+		s.report(s.kept[first].At, rise, true) // Short pods do that too often for a doubt.
+	} else {
+		s.drop(s.kept[first].At, rise)
+	}
+	s.kept = s.kept[:first]
 }
 
 func (s *screen) leaveUnconfirmed(sample Sample) {

@@ -49,6 +49,11 @@ func (c *Counters) RowsLess(other *Counters, yield func(*Row) error) (Summary, e
 	summary.Uncounted.Add(subtracted.Uncounted)
 	summary.Copies.Add(subtracted.Copies)
 	for _, d := range subtracted.Doubts {
+		if d.Cause == Overbilled { // Too much was subtracted, so the bill is too low.
+			d.Cause = Ambiguous
+			d.UnknownMinutes = 0
+			d.Detail = fmt.Sprintf("a series of subtractQuery in namespace %.63q took back a jump that an earlier hour may have subtracted; check the exporter", d.Namespace)
+		}
 		c.doubts.add(d)
 	}
 	summary.Doubts = c.doubts.sorted()

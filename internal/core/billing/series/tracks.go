@@ -41,6 +41,7 @@ func (s *screen) keepHighestTrack() {
 	s.kept = append(s.kept, tracks[0]...)
 	s.uncounted = decimal.Decimal{}
 	s.dropped = decimal.Decimal{}
+	s.excess = excess{}
 	s.doubt = Doubt{Cause: RepeatedFalls, Detail: "falls repeatedly; give each process its own series, and let only one scraper write it"}
 	for n, track := range tracks {
 		for i := 1; i < len(track); i++ {

@@ -36,6 +36,7 @@ type walk struct {
 	minutes   [charge.MinutesPerHour]decimal.Decimal
 	uncounted decimal.Decimal
 	dropped   decimal.Decimal // See [screen].
+	excess    excess
 	doubts    []Doubt
 
 	bridge  bridge          // The first increase of the hour, if it can have begun earlier.
