@@ -19,6 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/money"
+	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
@@ -30,6 +31,10 @@ const ReasonUsageDoubtful = "UsageDoubtful"
 // ReasonUsageUncounted is a warning: the counters of a custom meter have increases that their
 // samples do not prove, and that are not billed.
 const ReasonUsageUncounted = "UsageUncounted"
+
+// ReasonExporterDown is a warning: exporters of a custom meter were not scraped, so workloads that
+// ran only meanwhile may be unknown.
+const ReasonExporterDown = "ExporterDown"
 
 // A payee identifies a statement.
 type payee struct {
@@ -44,11 +49,27 @@ type stakeKey struct {
 
 	meter     meter.Name
 	namespace string
+	excess    bool // The usage may have been billed without being real.
 }
 
 func (k stakeKey) compare(o stakeKey) int {
 	return cmp.Or(cmp.Compare(k.meter, o.meter), cmp.Compare(k.namespace, o.namespace), cmp.Compare(k.Addressee(), o.Addressee()),
-		cmp.Compare(k.currency, o.currency), cmp.Compare(k.AccountUID, o.AccountUID), cmp.Compare(k.NamespaceUID, o.NamespaceUID))
+		cmp.Compare(k.currency, o.currency), cmp.Compare(k.AccountUID, o.AccountUID), cmp.Compare(k.NamespaceUID, o.NamespaceUID),
+		cmp.Compare(k.remedy(), o.remedy()))
+}
+
+func (k stakeKey) problem(amount string) string {
+	if k.excess {
+		return fmt.Sprintf("Meter %s may have billed namespace %.63q %s too much", k.meter, k.namespace, amount)
+	}
+	return fmt.Sprintf("Meter %s may lack usage of namespace %.63q worth %s", k.meter, k.namespace, amount)
+}
+
+func (k stakeKey) remedy() string {
+	if k.excess {
+		return "credit the excess with adjust"
+	}
+	return "book what is missing with adjust"
 }
 
 type stakeSum struct {
@@ -86,14 +107,41 @@ func (d *draft) checkStakes(ctx context.Context, snap *store.Snapshot) error {
 		sum := sums[key]
 		total := totals[key.payee]
 		subject := fmt.Sprintf("%s: %s", key.meter, cmp.Or(key.namespace, key.Addressee()))
-		message := fmt.Sprintf("Meter %s may lack usage of namespace %.63q worth %s in %s. In all, %s is at stake for %s, whose charges are %s %s. Cause: %s (%.600s).",
-			key.meter, key.namespace, describeStake(sum.Stake, key.currency), collection.DescribeHours(sum.hours), describeStake(total, key.currency),
+		message := fmt.Sprintf("%s in %s. In all, %s is at stake for %s, whose charges are %s %s. Cause: %s (%.600s).",
+			key.problem(describeStake(sum.Stake, key.currency)), collection.DescribeHours(sum.hours), describeStake(total, key.currency),
 			key.Addressee(), charged[key.payee].Decimal(), key.currency, strings.Join(sum.causes, ", "), sum.example)
 		if total.Material(int64(charged[key.payee])) {
-			d.blockf(ReasonHoursMissing, subject, "%s That may exceed 1%%; book what is missing with adjust.", message)
+			d.blockf(ReasonHoursMissing, subject, "%s That may exceed 1%%; %s.", message, key.remedy())
 			continue
 		}
 		d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonUsageDoubtful, Subject: subject, Message: message})
+	}
+	return d.checkOutages(ctx, snap)
+}
+
+// checkOutages only warns, because nothing shows whether such workloads existed, or whose they were.
+func (d *draft) checkOutages(ctx context.Context, snap *store.Snapshot) error {
+	doubts, err := postgres.PricedDoubts(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: d.Month.Start(), End: d.Month.End()})
+	if err != nil {
+		return err
+	}
+	sums := map[meter.Name]*stakeSum{}
+	for i := range doubts {
+		doubt := &doubts[i]
+		if doubt.AllNamespaces || doubt.Cause != series.ExporterDown && doubt.Cause != series.UntracedOutage {
+			continue
+		}
+		if sums[doubt.Meter] == nil {
+			sums[doubt.Meter] = &stakeSum{}
+		}
+		sums[doubt.Meter].add(doubt, charge.Stake{})
+	}
+	for _, name := range slices.Sorted(maps.Keys(sums)) {
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: ReasonExporterDown, Subject: string(name),
+			Message: fmt.Sprintf("Exporters of meter %s were not scraped for part of %s. Workloads that ran only meanwhile are not billed, and their namespaces may be unknown (%.600s).",
+				name, collection.DescribeHours(sums[name].hours), sums[name].example),
+		})
 	}
 	return nil
 }
@@ -115,7 +163,7 @@ func (d *draft) sumStakes(ctx context.Context, snap *store.Snapshot) (map[stakeK
 		// The Subscriptions of an account divide a namespace's usage, so it counts once.
 		largest := map[stakeKey]charge.Stake{}
 		for i, s := range stakes {
-			key := stakeKey{payee: payee{Account: entries[i].Account, currency: s.Currency}, meter: doubt.Meter, namespace: s.Namespace}
+			key := stakeKey{payee: payee{Account: entries[i].Account, currency: s.Currency}, meter: doubt.Meter, namespace: s.Namespace, excess: doubt.Cause == series.Overbilled}
 			largest[key] = largest[key].Max(s.Stake)
 		}
 		for key, stake := range largest {

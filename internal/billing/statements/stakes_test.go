@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/collection"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -57,22 +58,28 @@ func TestStakesBlockFromOnePercent(t *testing.T) {
 			UPDATE later SET hour = '2027-02-01T02:00Z'; INSERT INTO custom_meter_hours TABLE later`
 	)
 	for name, tc := range map[string]struct{ sql, want, message string }{
-		"ExactlyOnePercent": {sql: doubts("a", "copies", 1, 892, 0) + "UPDATE custom_doubts SET at_stake = 892.8"},
-		"AboveOnePercent":   {doubts("a", "copies", 1, 893, 0), a, `namespace "a" worth up to 22.325`},
-		"CausesAddUp":       {doubts("a", "copies", 1, 600, 0) + doubts("a", "exporter_down", 5, 0, 30), a, "worth up to 22.50"},
-		"AccountsAreApart":  {sql: doubts("a", "copies", 1, 600, 0) + doubts("b", "copies", 1, 600, 0)},
-		"NoPayer":           {sql: doubts("system", "copies", 31, 1e6, 60)},
-		"NoRate":            {sql: doubts("a", "copies", 31, 1e6, 60) + "UPDATE custom_meter_hours SET pricebook_id = NULL"},
-		"LargestHour":       {doubts("a", "invalid", 1, 0, 30) + "UPDATE custom_meter_hours SET sum_per_unit = 3 WHERE hour = '2027-01-09Z'", a, "worth up to 30.00"},
-		"NoUsageAtAll":      {doubts("a", "invalid", 1, 0, 1) + idle, a, "an unknown amount"},
-		"IdleAndObserved":   {sql: doubts("a", "exporter_down", 1, 0, 46) + doubts("*", "exporter_down", 8, 0, 50) + idle},
-		"IdleButUnobserved": {doubts("a", "exporter_down", 1, 0, 47) + doubts("*", "exporter_down", 8, 0, 50) + idle, a, "an unknown amount"},
-		"AbsentAtMonthEnd":  {doubts("a", "exporter_down", 1, 0, 720) + returns, a, "worth up to 30.00"},
-		"AbsentInNextMonth": {sql: doubts("a", "exporter_down", 1, 0, 120) + returns},
-		"ShortOutage":       {sql: doubts("*", "exporter_down", 7, 0, 60) + ledger(collection.Unhealthy, 7)},
-		"LongOutage":        {doubts("*", "exporter_down", 8, 0, 60) + ledger(collection.Unhealthy, 8), a + ", HoursMissing cpu: b", "worth up to 24.00"},
-		"FewLateSamples":    {sql: doubts("a", "late", 1, 60, 0) + ledger(collection.ArrivedLate, 1)},
-		"UnrecordedOutage":  {doubts("a", "late", 1, 60, 0) + ledger(collection.Unhealthy, 1), "HoursMissing cpu: 2027-01-01T00", "Prometheus"},
+		"ExactlyOnePercent":     {sql: doubts("a", "copies", 1, 892, 0) + "UPDATE custom_doubts SET at_stake = 892.8"},
+		"AboveOnePercent":       {doubts("a", "copies", 1, 893, 0), a, `namespace "a" worth up to 22.325`},
+		"CausesAddUp":           {doubts("a", "copies", 1, 600, 0) + doubts("a", "exporter_down", 5, 0, 30), a, "worth up to 22.50"},
+		"AccountsAreApart":      {sql: doubts("a", "copies", 1, 600, 0) + doubts("b", "copies", 1, 600, 0)},
+		"NoPayer":               {sql: doubts("system", "copies", 31, 1e6, 60)},
+		"NoRate":                {sql: doubts("a", "copies", 31, 1e6, 60) + "UPDATE custom_meter_hours SET pricebook_id = NULL"},
+		"LargestHour":           {doubts("a", "invalid", 1, 0, 30) + "UPDATE custom_meter_hours SET sum_per_unit = 3 WHERE hour = '2027-01-09Z'", a, "worth up to 30.00"},
+		"NoUsageAtAll":          {doubts("a", "invalid", 1, 0, 1) + idle, a, "an unknown amount"},
+		"IdleAndObserved":       {sql: doubts("a", "exporter_down", 1, 0, 46) + doubts("*", "exporter_down", 8, 0, 50) + idle},
+		"IdleButUnobserved":     {doubts("a", "exporter_down", 1, 0, 47) + doubts("*", "exporter_down", 8, 0, 50) + idle, a, "an unknown amount"},
+		"AbsentAtMonthEnd":      {doubts("a", "exporter_down", 1, 0, 720) + returns, a, "worth up to 30.00"},
+		"AbsentInNextMonth":     {sql: doubts("a", "exporter_down", 1, 0, 120) + returns},
+		"AbsentForDays":         {doubts("a", "exporter_down", 1, 0, 3600) + strings.ReplaceAll(returns, "02-01", "02-03"), a, "worth up to 30.00"},
+		"Untraced":              {sql: doubts("", "untraced_outage", 31, 0, 60)},
+		"Overbilled":            {doubts("a", "overbilled", 1, 893, 600), a, `may have billed namespace "a" up to 22.325`},
+		"SlightlyOverbilled":    {sql: doubts("a", "overbilled", 1, 60, 600)},
+		"OverbilledAtMonthEnd":  {doubts("a", "overbilled", 1, 893, 130) + returns, a, "too much in hour 2027-01-31T23"},
+		"OverbilledInNextMonth": {sql: doubts("a", "overbilled", 1, 893, 120) + returns},
+		"ShortOutage":           {sql: doubts("*", "exporter_down", 7, 0, 60) + ledger(collection.Unhealthy, 7)},
+		"LongOutage":            {doubts("*", "exporter_down", 8, 0, 60) + ledger(collection.Unhealthy, 8), a + ", HoursMissing cpu: b", "worth up to 24.00"},
+		"FewLateSamples":        {sql: doubts("a", "late", 1, 60, 0) + ledger(collection.ArrivedLate, 1)},
+		"UnrecordedOutage":      {doubts("a", "late", 1, 60, 0) + ledger(collection.Unhealthy, 1), "HoursMissing cpu: 2027-01-01T00", "Prometheus"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := fixture{f.DB, t}
@@ -105,6 +112,36 @@ func TestOrdinaryChurnClosesUnattended(t *testing.T) {
 			t.Errorf("got %q, want the prefix %q", warnings[i].Message, want)
 		}
 	}
+}
+
+// The exporter was absent from 9 to 13 January, and the Subscription ran for the first of those days.
+func TestOutageConcernsEndedSubscriptions(t *testing.T) {
+	f := newDoubtFixture(t)
+	f.Subscription(subscription{Namespace: "c", Name: "web", Source: "system", CustomMeters: []string{"cpu"}, DeactivatedAt: at("2027-01-10")})
+	f.Exec(doubts("system", "exporter_down", 1, 0, 4*24*60) + "UPDATE custom_doubts SET hour = '2027-01-13Z'")
+	var got []string
+	f.must(f.Store.Read(t.Context(), store.Scope{}, func(snap *store.Snapshot) error {
+		return unbilled.EachStake(t.Context(), snap, period("2027-01"), at("2027-02-02"), func(_ *postgres.PricedDoubt, stakes []unbilled.Stake) error {
+			for _, s := range stakes {
+				got = append(got, s.Namespace+" "+s.Exact().RatString())
+			}
+			return nil
+		})
+	}))
+	f.want(got, "system 48000000")
+}
+
+// Neither doubt concerns a Subscription, but one may have had workloads only during the outages.
+func TestCloseWarnsAboutOutages(t *testing.T) {
+	f := newDoubtFixture(t)
+	f.Exec(doubts("", "untraced_outage", 1, 0, 40) + doubts("system", "exporter_down", 2, 0, 10) + doubts("system", "copies", 5, 1, 0))
+	var got []string
+	for _, w := range f.close(closeRequest("2027-01")).Warnings {
+		if w.Reason == statements.ReasonExporterDown {
+			got = append(got, w.Subject+": "+strings.SplitAfter(w.Message, "2 hours")[0])
+		}
+	}
+	f.want(got, "cpu: Exporters of meter cpu were not scraped for part of 2 hours")
 }
 
 // Two hours of January have 90 sixtieths each, and one of February has more.

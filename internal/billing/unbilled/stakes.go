@@ -1,6 +1,7 @@
 package unbilled
 
 import (
+	"cmp"
 	"context"
 	"math/big"
 	"slices"
@@ -16,7 +17,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/series"
 )
 
-// A Stake is what a doubt may have kept off the charges of one Subscription.
+// A Stake is what a doubt may have kept off, or for [series.Overbilled] added to, the charges of one Subscription.
 type Stake struct {
 	charge.Stake
 
@@ -59,8 +60,8 @@ func EachStake(ctx context.Context, snap *store.Snapshot, p bill.Period, now tim
 	return nil
 }
 
-// readDoubts returns the doubts of some hours. The minutes of an absent exporter are recorded with
-// the hour of its return, so those that precede the end count in the last hour.
+// readDoubts returns the doubts of some hours that can have a stake. Some are recorded with a
+// later hour than they concern.
 func readDoubts(ctx context.Context, snap *store.Snapshot, hours postgres.Hours) ([]postgres.PricedDoubt, error) {
 	all, err := postgres.PricedDoubts(ctx, snap.Tx, snap.ClusterID, postgres.Hours{First: hours.First, End: hours.End.Add(series.MaxAbsence)})
 	if err != nil {
@@ -68,18 +69,33 @@ func readDoubts(ctx context.Context, snap *store.Snapshot, hours postgres.Hours)
 	}
 	doubts := all[:0]
 	for i := range all {
-		d := &all[i]
-		if !d.Hour.Before(hours.End) {
-			elapsed := int(d.Hour.Sub(hours.End) / time.Minute)
-			if d.Cause != series.ExporterDown || d.UnknownMinutes <= max(elapsed, charge.MinutesPerHour) {
-				continue
-			}
-			d.UnknownMinutes -= elapsed
-			d.Hour = hours.End.Add(-hour.Length)
+		d := all[i]
+		if d.Cause == series.Overbilled {
+			// If the rise precedes the period, its month may be closed, so it counts here too.
+			d.Hour = hour.Later(hours.First, hour.Of(d.Hour.Add(-time.Duration(d.UnknownMinutes)*time.Minute)))
+			d.UnknownMinutes = 0
 		}
-		doubts = append(doubts, *d)
+		d = until(d, hours.End)
+		if d.Hour.Before(hours.End) && d.Cause != series.UntracedOutage {
+			doubts = append(doubts, d)
+		}
 	}
+	slices.SortStableFunc(doubts, func(a, b postgres.PricedDoubt) int {
+		return cmp.Or(cmp.Compare(a.Meter, b.Meter), a.Hour.Compare(b.Hour))
+	})
 	return doubts, nil
+}
+
+// until moves a doubt about an exporter that was absent at end to the last hour before that, with
+// the minutes that precede end. They are recorded with the hour of its return.
+func until(d postgres.PricedDoubt, end time.Time) postgres.PricedDoubt {
+	elapsed := int(d.Hour.Sub(end) / time.Minute)
+	if d.Hour.Before(end) || d.Cause != series.ExporterDown || d.UnknownMinutes <= max(elapsed, charge.MinutesPerHour) {
+		return d
+	}
+	d.UnknownMinutes -= elapsed
+	d.Hour = hour.Of(end.Add(-time.Nanosecond))
+	return d
 }
 
 // An appraisal holds what is needed to price the doubts of a period.
@@ -178,6 +194,10 @@ func (a *appraisal) readPeaks(ctx context.Context, snap *store.Snapshot, doubts 
 func (a *appraisal) stakes(d *postgres.PricedDoubt) (stakes []Stake) {
 	book := a.books[d.BookID]
 	add := func(s *span, namespace string) {
+		d := d
+		if s.Active.Ended() {
+			d = new(until(*d, s.Active.DeactivatedAt))
+		}
 		first, end := charge.ActiveMinutes(s.Active, d.Hour)
 		i := slices.IndexFunc(s.custom, func(m charge.Meter) bool { return m.Name == d.Meter })
 		if i < 0 || first == end || d.Hour.Before(s.FirstWindow) || !d.Hour.Before(s.EndWindow) {
