@@ -26,7 +26,7 @@ func (l loader) planHolds(ctx context.Context, p plan, snap snapshot) error {
 	if err != nil {
 		return err
 	}
-	for _, doubts := range byMeter(expired) {
+	for _, doubts := range execution.GroupDoubts(expired, meterOf) {
 		event := execution.HoldsExpired(doubts)
 		event.Message = fmt.Sprintf("CustomMeter %s: %s", doubts[0].Meter, event.Message)
 		l.reporter(snap).reportOnCostJob(ctx, event)
@@ -43,7 +43,7 @@ func (l loader) planHolds(ctx context.Context, p plan, snap snapshot) error {
 	if err != nil {
 		return err
 	}
-	for _, doubts := range byMeter(applyHolds(holds, index)) {
+	for _, doubts := range execution.GroupDoubts(applyHolds(holds, index), meterOf) {
 		l.reporter(snap).reportOnCostJob(ctx, waitingForHolds(doubts))
 	}
 	return nil
@@ -97,13 +97,4 @@ func waitingForHolds(holds []postgres.MeterDoubt) execution.Event {
 		holds[0].Meter, execution.DescribeDoubts(holds)))
 }
 
-func byMeter(doubts []postgres.MeterDoubt) (groups [][]postgres.MeterDoubt) {
-	all := map[meter.Name][]postgres.MeterDoubt{}
-	for _, d := range doubts {
-		all[d.Meter] = append(all[d.Meter], d)
-	}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		groups = append(groups, all[name])
-	}
-	return groups
-}
+func meterOf(d *postgres.MeterDoubt) meter.Name { return d.Meter }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -171,29 +170,22 @@ func (m *meterRun) describeLate(late []postgres.MeterDoubt) string {
 }
 
 // holdReasons has the reasons of the holds that are not reported as [ReasonUsageHeld].
-var holdReasons = map[series.Cause]string{series.SuspectedCopy: ReasonDuplicateSeries, series.ExporterDown: ReasonUsageMissing}
+var holdReasons = map[series.Cause]string{
+	series.SuspectedCopy: ReasonDuplicateSeries, series.ExporterDown: ReasonUsageMissing, series.UntracedOutage: ReasonUsageMissing,
+}
 
 // reportDoubts emits one event per cause for the new holds, and one for the expired ones.
 func (m *meterRun) reportDoubts(ctx context.Context) {
-	for _, same := range byCause(m.outcome.held) {
+	for _, same := range execution.GroupDoubts(m.outcome.held, causeOf) {
 		m.event(ctx, execution.Warning(cmp.Or(holdReasons[same[0].Cause], ReasonUsageHeld), fmt.Sprintf(
 			"usage is held for up to EMPTY_CONFIRM_AFTER (%s) in %s", m.Settings.Limits.ConfirmAfter, execution.DescribeDoubts(same))))
 	}
-	for _, same := range byCause(m.outcome.expired) {
+	for _, same := range execution.GroupDoubts(m.outcome.expired, causeOf) {
 		m.event(ctx, execution.HoldsExpired(same))
 	}
 }
 
-func byCause(doubts []postgres.MeterDoubt) (groups [][]postgres.MeterDoubt) {
-	all := map[series.Cause][]postgres.MeterDoubt{}
-	for _, d := range doubts {
-		all[d.Cause] = append(all[d.Cause], d)
-	}
-	for _, cause := range slices.Sorted(maps.Keys(all)) {
-		groups = append(groups, all[cause])
-	}
-	return groups
-}
+func causeOf(d *postgres.MeterDoubt) series.Cause { return d.Cause }
 
 func (m *meterRun) reportMissed(ctx context.Context, hours []time.Time) {
 	if len(hours) > 0 {

@@ -2,7 +2,6 @@ package metering
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -272,13 +271,8 @@ func (m *meterRun) storeReviews(ctx context.Context, reviews []*review) (failure
 
 	ctx, cancel := context.WithTimeout(ctx, m.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
-	switch err := m.ledger.Revise(ctx, m.Pool, revisions, m.Started); {
-	case errors.Is(err, postgres.ErrSettled):
-		return nil, nil
-	case postgres.IsDataError(err):
-		return err, nil
-	case err != nil:
-		return nil, err
+	if err := m.ledger.Revise(ctx, m.Pool, revisions, m.Started); err != nil {
+		return classifyWrite(err)
 	}
 	for i, r := range revisions {
 		m.outcome.addReview(m.at(r.Hour), &r, changed[i].summary)

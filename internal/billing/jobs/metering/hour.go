@@ -62,13 +62,8 @@ func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error
 
 	ctx, cancel := context.WithTimeout(ctx, m.Settings.Timeouts.DatabaseInsert)
 	defer cancel()
-	switch err := m.ledger.Store(ctx, m.Pool, &after.Measurement); {
-	case errors.Is(err, postgres.ErrSettled):
-		return nil, nil
-	case postgres.IsDataError(err):
-		return err, nil
-	case err != nil:
-		return nil, err
+	if err := m.ledger.Store(ctx, m.Pool, &after.Measurement); err != nil {
+		return classifyWrite(err)
 	}
 	m.hours[h.Unix()] = after.MeasuredHour
 	for _, r := range after.Rechecked {
@@ -84,6 +79,18 @@ func (m *meterRun) collect(ctx context.Context, h time.Time) (failure, err error
 	m.outcome.add(before, after)
 	m.outcome.addDoubts(h, nil, after.Doubts)
 	return nil, nil
+}
+
+// classifyWrite returns the error of a write as failure if only its hours are affected, and as err
+// if the run must stop. It is neither if another run has settled them.
+func classifyWrite(cause error) (failure, err error) {
+	switch {
+	case errors.Is(cause, postgres.ErrSettled):
+		return nil, nil
+	case postgres.IsDataError(cause):
+		return cause, nil
+	}
+	return nil, cause
 }
 
 // changes reports whether the ledger's record must be written.
