@@ -16,8 +16,12 @@ func (d *Definition) Quantity(sum decimal.Decimal) string {
 
 // DescribeUncounted explains [Summary.Uncounted].
 func (d *Definition) DescribeUncounted(f Finding, unit string) string {
-	return fmt.Sprintf("up to %s %s of %d series, such as of %.200q, are not counted because the samples do not prove them. "+
+	text := fmt.Sprintf("up to %s %s of %d series, such as of %.200q, are not counted because the samples do not prove them. "+
 		"For new and restarted counters, set startTimeQuery; for replicas and relabelled ones, list the labels in ignoreLabels", d.Quantity(f.Amount), unit, f.Series, f.Example)
+	if d.MinimumQuery == "" {
+		return text
+	}
+	return text + ". After a gap in the samples, what the minimum has already billed is left out too, which needs no change"
 }
 
 // DescribeCopies explains [Summary.Copies].
