@@ -163,26 +163,35 @@ func (r *entryReader) setBalances(ctx context.Context, month bill.Month, all map
 	if err != nil {
 		return err
 	}
+	// A re-rating can refund a draw that only the next close will book, as after a reversal.
+	estimated := contract.Balances{}
+	estimated.Add(r.draws)
+	for key, amount := range drawn {
+		if amount < 0 {
+			estimated[key] += amount
+			drawn[key] = 0
+		}
+	}
 	for uid, a := range all {
 		for _, c := range a.Account.Credits {
 			key := c.Key(uid)
 			booked := drawn[key]
-			estimated := r.draws[key]
+			expected := estimated[key]
 			if c.Recurring { // The current month is open, so nothing is booked for it.
 				booked = 0
-				estimated = r.lastDraws[key]
+				expected = r.lastDraws[key]
 			}
-			left, expired, err := c.Unused(month, booked+estimated)
+			left, expired, err := c.Unused(month, booked+expected)
 			if err != nil {
 				return err
 			}
 			a.Credits = append(a.Credits, CreditBalance{
-				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(booked), Estimated: bill.Micros(estimated),
+				ID: c.ID, Currency: c.Currency, Drawn: bill.Micros(booked), Estimated: bill.Micros(expected),
 				Expired: bill.Micros(expired), Balance: bill.Micros(left),
 			})
 		}
 	}
-	addRemovedCredits(all, drawn, r.draws)
+	addRemovedCredits(all, drawn, estimated)
 	return nil
 }
 
