@@ -167,6 +167,9 @@ spec:
                               x-kubernetes-validations:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
+                                messageExpression: 'self.startsWith(''-'') ? ''must
+                                  not be negative: use a plain decimal such as "0.031"''
+                                  : ”'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             per:
                               description: |-
@@ -186,6 +189,9 @@ spec:
                                 rule: self.matches('[1-9]')
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
+                                messageExpression: 'self.startsWith(''-'') ? ''must
+                                  not be negative: use a plain decimal such as "0.031"''
+                                  : ”'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             scope:
                               description: |-
@@ -228,6 +234,9 @@ spec:
                                         - message: must be a quoted plain decimal
                                             with at most 18 digits on each side of
                                             the point, such as "0.031"
+                                          messageExpression: 'self.startsWith(''-'')
+                                            ? ''must not be negative: use a plain
+                                            decimal such as "0.031"'' : ”'
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                                     required:
                                     - factorMilli
@@ -316,6 +325,9 @@ spec:
                               x-kubernetes-validations:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
+                                messageExpression: 'self.startsWith(''-'') ? ''must
+                                  not be negative: use a plain decimal such as "0.031"''
+                                  : ”'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             per:
                               description: |-
@@ -335,6 +347,9 @@ spec:
                                 rule: self.matches('[1-9]')
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
+                                messageExpression: 'self.startsWith(''-'') ? ''must
+                                  not be negative: use a plain decimal such as "0.031"''
+                                  : ”'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             scope:
                               description: |-
@@ -377,6 +392,9 @@ spec:
                                         - message: must be a quoted plain decimal
                                             with at most 18 digits on each side of
                                             the point, such as "0.031"
+                                          messageExpression: 'self.startsWith(''-'')
+                                            ? ''must not be negative: use a plain
+                                            decimal such as "0.031"'' : ”'
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                                     required:
                                     - factorMilli

@@ -104,6 +104,8 @@ spec:
                       x-kubernetes-validations:
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
+                        messageExpression: 'self.startsWith(''-'') ? ''must not be
+                          negative: use a plain decimal such as "0.031"'' : ”'
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                   required:
                   - meter
@@ -128,6 +130,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   gpuHour:
                     description: GPUHour is the price per GPU-hour.
@@ -135,6 +139,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   networkGiB:
                     description: |-
@@ -144,6 +150,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   pvGbHour:
                     description: PVGbHour is the price per GiB-hour of persistent
@@ -152,6 +160,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   ramGbHour:
                     description: RAMGbHour is the price per GiB-hour of memory.
@@ -159,6 +169,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   spotCPUHour:
                     description: |-
@@ -168,6 +180,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                   spotRAMGbHour:
                     description: |-
@@ -177,6 +191,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
+                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
+                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
                 type: object
               scheduled:
@@ -224,6 +240,9 @@ spec:
                             x-kubernetes-validations:
                             - message: must be a quoted plain decimal with at most
                                 18 digits on each side of the point, such as "0.031"
+                              messageExpression: 'self.startsWith(''-'') ? ''must
+                                not be negative: use a plain decimal such as "0.031"''
+                                : ”'
                               rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         required:
                         - meter
@@ -251,6 +270,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         gpuHour:
                           description: GPUHour replaces rates.gpuHour.
@@ -259,6 +281,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         networkGiB:
                           description: NetworkGiB replaces rates.networkGiB.
@@ -267,6 +292,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         pvGbHour:
                           description: PVGbHour replaces rates.pvGbHour.
@@ -275,6 +303,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         ramGbHour:
                           description: RAMGbHour replaces rates.ramGbHour.
@@ -283,6 +314,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         spotCPUHour:
                           description: SpotCPUHour replaces rates.spotCPUHour.
@@ -291,6 +325,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         spotRAMGbHour:
                           description: SpotRAMGbHour replaces rates.spotRAMGbHour.
@@ -299,6 +336,9 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
+                            messageExpression: 'self.startsWith(''-'') ? ''must not
+                              be negative: use a plain decimal such as "0.031"'' :
+                              ”'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                       type: object
                   required:

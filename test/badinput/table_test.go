@@ -119,7 +119,7 @@ func TestBadInput(t *testing.T) {
 		{"rate: empty", apply(book("EUR", "")), accepted},
 		{"rate: empty, reconciled", reconcile(book("EUR", "")), "ValidationSucceeded: the rates are valid"},
 		{"rate: abc", apply(book("EUR", "abc")), fmt.Sprintf(notARate, "abc")},
-		{"rate: -1", apply(book("EUR", "-1")), fmt.Sprintf(notARate, "-1")},
+		{"rate: -1", apply(book("EUR", "-1")), strings.Replace(fmt.Sprintf(notARate, "-1"), "must be a", "must not be negative: use a", 1)},
 		{"rate: 1e309", apply(book("EUR", "1e309")), fmt.Sprintf(notARate, "1e309")},
 		{"rate: NaN", apply(book("EUR", "NaN")), fmt.Sprintf(notARate, "NaN")},
 		{"rate: 0.0000000000001", reconcile(book("EUR", "0.0000000000001")), `ValidationSucceeded: rate "cpuHour" ("0.0000000000001") rounded to 0 micros`},
