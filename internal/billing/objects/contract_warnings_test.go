@@ -3,6 +3,7 @@ package objects_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,6 +110,8 @@ func TestCurrencyWarnings(t *testing.T) {
 		"nothing is in the active currency": {terms: "credits: [{id: a, currency: EUR}]", subscriptions: dollars, want: []string{"is in EUR, but the account is billed in USD"}},
 		"only unexpired credits":            {terms: "credits: [{id: a, currency: USD, until: 2027-01}, {id: b, currency: USD, until: 2027-02}]", want: []string{`"b"`}},
 		"a credit pays the shortfall":       {terms: "{minimum: {currency: USD}, " + dollarCredit + "}", want: []string{"the minimum is in USD"}},
+		"a surcharge's minimum":             {terms: `surcharges: [{id: a, minimum: "800", currency: USD}, {id: b, minimum: "800"}]`, want: []string{`surcharge "a" is in USD`}},
+		"one of several currencies":         {terms: `surcharges: [{id: a, minimum: "800"}, {id: b}]`, subscriptions: usage + "," + dollars, want: []string{`"a" has no currency`}},
 		"the currency is unknown":           {terms: dollarCredit, subscriptions: usage, noActiveBook: true},
 	} {
 		currencies := objects.NewCurrencies(books, offerings)
@@ -118,5 +121,27 @@ func TestCurrencyWarnings(t *testing.T) {
 		billed := currencies.Billed(fromYAML[[]v1alpha1.Subscription](t, "["+tc.subscriptions+"]"))
 		a := &v1alpha1.BillingAccount{Spec: fromYAML[v1alpha1.BillingAccountSpec](t, tc.terms)}
 		wantWarnings(t, name, objects.CurrencyWarnings(a, billed, time.Date(2027, time.February, 28, 0, 0, 0, 0, time.UTC)), tc.want)
+	}
+}
+
+func TestWarningsOfLimits(t *testing.T) {
+	books := fromYAML[[]v1alpha1.PriceBook](t, "[{spec: {customRates: [{meter: storage, class: ssd}, {meter: tokens}, {meter: cpu}]}}]")
+	offerings := fromYAML[[]v1alpha1.Offering](t, "[{metadata: {namespace: catalogue, name: business}}]")
+	meters := fromYAML[[]v1alpha1.CustomMeter](t, `
+- {metadata: {name: storage}, spec: {prometheus: {classLabel: storageclass}}}
+- {metadata: {name: tokens}, spec: {prometheus: {classLabel: model}}}
+- {metadata: {name: cpu}, spec: {prometheus: {}}}`)
+	exists := func(name string) bool { return name == "storage" || name == "tokens" || name == "cpu" }
+	for terms, want := range map[string][]string{
+		"surcharges: [{meters: [storage/ssd, tokens/any, subscription], offerings: [catalogue/business]}]": nil,
+
+		"discounts: [{meters: [storage/sdd]}]":       {`spec.discounts[0].meters names "storage/sdd", but no PriceBook has a rate`},
+		"credits: [{meters: [cpu/fast]}]":            {"has no classLabel"},
+		"surcharges: [{meters: [disk/ssd]}]":         {`spec.surcharges[0].meters names "disk/ssd", which is neither`},
+		"credits: [{offerings: [catalog/business]}]": {`spec.credits[0].offerings names "catalog/business", but no Offering`},
+	} {
+		a := &v1alpha1.BillingAccount{Spec: fromYAML[v1alpha1.BillingAccountSpec](t, terms)}
+		got := slices.Concat(objects.AccountWarnings(a, exists), objects.TermClassWarnings(a, meters, books), objects.TermOfferingWarnings(a, offerings))
+		wantWarnings(t, terms, got, want)
 	}
 }

@@ -82,7 +82,6 @@ func (r *run) addPlatform(contracts *month.Plain) {
 	}
 	contracts.SharedCosts = contract.NewSharedCosts(r.sharedCosts)
 	contracts.Unbilled = r.pooledCost
-	contracts.Currency = r.catalog.book.Currency
 	contracts.CloudBills = r.CloudBills
 	for _, p := range r.payers.active {
 		if factor := objects.CloudFactor(p.offering.Spec.Pricing); factor != 0 {

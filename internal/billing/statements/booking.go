@@ -175,6 +175,9 @@ func (b Booking) complete(ctx context.Context, snap *store.Snapshot, rows []stat
 		source := a.Source()
 		a.Meter = statement.Optional(source.Meter())
 		a.Class = source.Class()
+		if a.UID == "" && a.Kind.AfterTerms() && !snap.Scope.All() {
+			return fmt.Errorf("the %s of BillingAccount %s %w in the selected namespaces", a.Kind, a.AccountName, store.ErrNotFound)
+		}
 		if a.UID == "" {
 			continue
 		}

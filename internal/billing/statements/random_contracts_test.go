@@ -39,6 +39,10 @@ var (
 	contractMeters     = []string{"subscription", "cpuHour", "ramGbHour", "storage"}
 	contractSources    = []string{"subscription", "cpuHour", "cpuHour", "ramGbHour", "storage/ssd", "storage/hdd"}
 	contractCurrencies = []string{"EUR", "EUR", "EUR", "EUR", "CHF"}
+	contractChoices    = reference.Choices{
+		Months: contractMonths, Meters: append([]string{"storage/ssd"}, contractMeters...),
+		Offerings: []string{"catalogue/small", "catalogue/large"}, Currencies: contractCurrencies,
+	}
 )
 
 // playContracts closes four months of random usage and terms, with late charges, adjustments,
@@ -114,10 +118,10 @@ func newContractPlay(t *testing.T, seed uint64) *contractPlay {
 		p.ledgers[name] = reference.NewLedger(p.terms)
 	}
 	p.CustomMeter(meter.Custom{Name: "storage", Unit: "GiB-Hours"}, at("2027-01"))
-	p.contract = reference.RandomContract(p.random, contractMonths, contractMeters, contractCurrencies)
+	p.contract = reference.RandomContract(p.random, contractChoices)
 	p.editDiscounts()
 
-	offerings := []string{"catalogue/small", "catalogue/large"}
+	offerings := contractChoices.Offerings
 	pricing := map[string]string{offerings[0]: p.randomPricing(offerings[0]), offerings[1]: p.randomPricing(offerings[1])}
 	for i := range 5 {
 		offering := pickOne(p.random, offerings)
@@ -168,7 +172,7 @@ func (p *contractPlay) randomPricing(offering string) string {
 }
 
 func (p *contractPlay) editDiscounts() {
-	p.contract.Discounts = reference.RandomDiscounts(p.random, contractMonths, contractMeters)
+	p.contract.Discounts = reference.RandomDiscounts(p.random, contractChoices)
 	members := p.json(p.contract)
 	for i, a := range p.accounts {
 		a.Terms = members[1 : len(members)-1]
@@ -231,8 +235,28 @@ func (p *contractPlay) adjustSome(month string) {
 				Booking: booking(fmt.Sprint(to.addressee, "-", month, "-", i)), Subscription: to.UID, Month: bill.MonthNamed(line.Month), Kind: bill.Kind(line.Kind),
 				Amount: bill.Micros(micros), Currency: line.Currency, Meter: line.Subject, Allow: statements.Confirmable,
 			})
-			p.ledgers[to.addressee].Add(reference.Entry{Line: line, Micros: micros})
+			p.ledgers[to.addressee].Add(reference.Entry{Line: line, Offering: to.Offering, Micros: micros})
 		}
+		if u.halves != nil && p.random.IntN(2) == 0 {
+			p.adjustAccounts(fmt.Sprint("own-", month, "-", i), line)
+		}
+	}
+}
+
+// adjustAccounts books a fee or credit for each account, in the month and currency of a line.
+func (p *contractPlay) adjustAccounts(id string, line reference.Line) {
+	line.Subject = ""
+	line.Kind = pickOne(p.random, []string{"fee", "credit"})
+	micros := 1 + p.random.Int64N(40*unit)
+	if line.Kind == "credit" {
+		micros = -micros
+	}
+	for _, a := range p.accounts {
+		p.adjust(statements.AdjustRequest{
+			Booking: booking(a.Name + "-" + id), Account: a.Name, Month: bill.MonthNamed(line.Month), Kind: bill.Kind(line.Kind),
+			Amount: bill.Micros(micros), Currency: line.Currency, Allow: statements.Confirmable,
+		})
+		p.ledgers[a.Name].Add(reference.Entry{Line: line, Micros: micros})
 	}
 }
 
@@ -303,6 +327,13 @@ func (p *contractPlay) checkCredits(closed string) {
 		}
 		want := map[string][]bill.Micros{}
 		for _, c := range p.contract.Credits {
+			if c.Recurring { // Its figures are those of the next month.
+				want[c.ID] = []bill.Micros{0, 0, bill.Micros(c.Micros())}
+				if c.Until != "" && c.Until <= closed {
+					want[c.ID][2] = 0
+				}
+				continue
+			}
 			rest := bill.Micros(c.Micros()) - drawn[c.ID]
 			if want[c.ID] = []bill.Micros{drawn[c.ID], 0, rest}; c.Until != "" && c.Until <= closed {
 				want[c.ID] = []bill.Micros{drawn[c.ID], rest, 0}

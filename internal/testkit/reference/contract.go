@@ -2,15 +2,18 @@ package reference
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 )
 
 // MonthlyTerms are the field monthly of an Offering's meter.
 type MonthlyTerms struct {
 	Scope     string `json:"scope,omitempty"`
+	Per       string `json:"per,omitempty"`
 	RoundUpTo string `json:"roundUpTo,omitempty"`
 	Included  string `json:"included,omitempty"`
 	Tiers     Tiers  `json:"tiers,omitzero"`
@@ -30,20 +33,24 @@ type Tier struct {
 
 // A Contract holds the terms of a BillingAccount's spec.
 type Contract struct {
-	Discounts []Term `json:"discounts,omitempty"`
-	Minimum   Term   `json:"minimum,omitzero"`
-	Credits   []Term `json:"credits,omitempty"`
+	Discounts  []Term `json:"discounts,omitempty"`
+	Surcharges []Term `json:"surcharges,omitempty"`
+	Minimum    Term   `json:"minimum,omitzero"`
+	Credits    []Term `json:"credits,omitempty"`
 }
 
-// A Term is a discount, a minimum or a credit. Months are written as 2027-01.
+// A Term is a discount, a surcharge, a minimum or a credit. Months are written as 2027-01.
 type Term struct {
-	ID       string   `json:"id,omitempty"`
-	Percent  string   `json:"percent,omitempty"`
-	Amount   string   `json:"amount,omitempty"`
-	Currency string   `json:"currency,omitempty"`
-	Meters   []string `json:"meters,omitempty"`
-	From     string   `json:"from,omitempty"`
-	Until    string   `json:"until,omitempty"`
+	ID        string   `json:"id,omitempty"`
+	Percent   string   `json:"percent,omitempty"`
+	Amount    string   `json:"amount,omitempty"`
+	Currency  string   `json:"currency,omitempty"`
+	Meters    []string `json:"meters,omitempty"`
+	Offerings []string `json:"offerings,omitempty"`
+	Minimum   string   `json:"minimum,omitempty"`
+	Recurring bool     `json:"recurring,omitempty"`
+	From      string   `json:"from,omitempty"`
+	Until     string   `json:"until,omitempty"`
 }
 
 // Micros returns the term's amount.
@@ -53,15 +60,26 @@ func (t Term) active(month string) bool { return t.From <= month && month <= t.l
 
 func (t Term) last() string { return cmp.Or(t.Until, "9999-12") }
 
-func (t Term) covers(meter string) bool {
-	return len(t.Meters) == 0 || slices.Contains(t.Meters, meter)
+// An item is a meter with its class, in an Offering. Both are empty for an account's own amounts.
+type item struct{ source, offering string }
+
+func (t Term) covers(i item) bool {
+	if len(t.Offerings) > 0 && !slices.Contains(t.Offerings, i.offering) {
+		return false
+	}
+	return len(t.Meters) == 0 || slices.Contains(t.Meters, i.source) || slices.Contains(t.Meters, meterOf(i.source))
+}
+
+// narrow reports whether the term names a class or an Offering.
+func (t Term) narrow() bool {
+	return len(t.Offerings) > 0 || strings.Contains(strings.Join(t.Meters, ""), "/")
 }
 
 // A Line sums the lines of one kind on an addressee's statements. Subject is a meter with
-// its class, or the id of a discount or prepaid credit.
+// its class, or the id of a term.
 type Line struct{ Currency, Month, Kind, Subject string }
 
-// An Entry is a charge, a correction, a re-rating, an idle share or a manual credit.
+// An Entry is a charge, a correction, a re-rating, an idle share, a fee or a manual credit.
 type Entry struct {
 	Line
 
@@ -72,6 +90,9 @@ type Entry struct {
 
 // ofUsage reports whether the entry comes with an hour's usage, and is not booked by a user.
 func (e Entry) ofUsage() bool { return e.Kind == "charge" || e.Kind == "idle" }
+
+// afterTerms reports whether no term applies to the entry.
+func (e Entry) afterTerms() bool { return e.Kind == "fee" || e.Kind == "credit" }
 
 func meterOf(source string) string {
 	name, _, _ := strings.Cut(source, "/")
@@ -142,14 +163,17 @@ func (l *Ledger) settle(entries []Entry) map[Line]int64 {
 	currencies := map[string]bool{}
 	for _, e := range entries {
 		currencies[e.Currency] = true
-		if e.Kind == "credit" {
+		if e.afterTerms() {
 			lines[e.Line] += e.Micros
 		}
 	}
 	for _, month := range slices.Sorted(maps.Keys(l.contracts)) {
 		currencies[l.contracts[month].Minimum.Currency] = true
+		for _, surcharge := range l.contracts[month].Surcharges {
+			currencies[surcharge.Currency] = true
+		}
 		for currency := range currencies {
-			s := settlement{terms: l.terms, entries: entries, billed: lines, month: month, currency: currency, owed: map[string]int64{}}
+			s := settlement{terms: l.terms, entries: entries, billed: lines, month: month, currency: currency, owed: map[item]int64{}}
 			s.run(l.contracts[month])
 		}
 	}
@@ -163,7 +187,7 @@ type settlement struct {
 	billed  map[Line]int64 // Including the earlier months.
 
 	month, currency string
-	owed            map[string]int64 // By meter, before prepaid credits. The empty name has the rest.
+	owed            map[item]int64 // Before prepaid credits.
 }
 
 func (s *settlement) drawn(credit string) (micros int64) {
@@ -175,9 +199,9 @@ func (s *settlement) drawn(credit string) (micros int64) {
 	return micros
 }
 
-func (s *settlement) book(kind, subject, meter string, micros int64) {
+func (s *settlement) book(kind, subject string, to item, micros int64) {
 	s.billed[Line{s.currency, s.month, kind, subject}] += micros
-	s.owed[meter] += micros
+	s.owed[to] += micros
 }
 
 func (s *settlement) total() (micros int64) {
@@ -190,8 +214,9 @@ func (s *settlement) total() (micros int64) {
 func (s *settlement) run(c Contract) {
 	s.charges()
 	s.discounts(c.Discounts)
+	s.surcharges(c.Surcharges)
 	if c.Minimum.Amount != "" && c.Minimum.Currency == s.currency && c.Minimum.active(s.month) {
-		s.book("shortfall", "", "", max(0, c.Minimum.Micros()-s.total()))
+		s.book("shortfall", "", item{}, max(0, c.Minimum.Micros()-s.total()))
 	}
 	s.credits(c.Credits)
 }
@@ -202,10 +227,10 @@ func (s *settlement) charges() {
 	quantities := map[pool]*big.Rat{}
 	amounts := map[pool]int64{}
 	for _, e := range s.entries {
-		if e.Month != s.month || e.Currency != s.currency || e.Kind == "credit" {
+		if e.Month != s.month || e.Currency != s.currency || e.afterTerms() {
 			continue
 		}
-		s.book(e.Kind, e.Subject, meterOf(e.Subject), e.Micros)
+		s.book(e.Kind, e.Subject, item{e.Subject, e.Offering}, e.Micros)
 		if terms, has := s.terms[e.Offering][meterOf(e.Subject)]; has && e.Kind == "charge" {
 			p := pool{e.Offering, e.Subscription, e.Subject}
 			if terms.Scope == "Account" {
@@ -216,10 +241,20 @@ func (s *settlement) charges() {
 		}
 	}
 	for p, quantity := range quantities {
-		weighted := s.terms[p.offering][meterOf(p.source)].weigh(quantity)
+		weighted := s.terms[p.offering][meterOf(p.source)].weighIn(s.month, quantity)
 		cost := floor(product(big.NewRat(amounts[p], 1), weighted, new(big.Rat).Inv(quantity)))
-		s.book("terms", p.source, meterOf(p.source), cost-amounts[p])
+		s.book("terms", p.source, item{p.source, p.offering}, cost-amounts[p])
 	}
+}
+
+// weighIn converts a quantity to unit-months and back, if the terms count those.
+func (t MonthlyTerms) weighIn(month string, quantity *big.Rat) *big.Rat {
+	if t.Per != "Month" {
+		return t.weigh(quantity)
+	}
+	start, _ := time.Parse("2006-01", month)
+	hours := big.NewRat(24*int64(start.AddDate(0, 1, -1).Day()), 1)
+	return product(t.weigh(new(big.Rat).Quo(quantity, hours)), hours)
 }
 
 func (t MonthlyTerms) weigh(quantity *big.Rat) *big.Rat {
@@ -253,32 +288,66 @@ func (t MonthlyTerms) weigh(quantity *big.Rat) *big.Rat {
 	return rest
 }
 
-// discounts rounds each discount once. Its meters get the rounding in the order of their names.
+// discounts rounds each discount once. Its items get the rounding in the order of their names.
 func (s *settlement) discounts(all []Term) {
 	bases := map[string]int64{}
-	for _, meter := range slices.Sorted(maps.Keys(s.owed)) {
+	byName := func(a, b item) int {
+		return cmp.Or(cmp.Compare(meterOf(a.source), meterOf(b.source)), cmp.Compare(a.source, b.source), cmp.Compare(a.offering, b.offering))
+	}
+	for _, each := range slices.SortedFunc(maps.Keys(s.owed), byName) {
 		best := Term{Percent: "0"}
 		for _, d := range all {
-			if d.active(s.month) && d.covers(meter) && number(d.Percent).Cmp(number(best.Percent)) > 0 {
+			if d.active(s.month) && d.covers(each) && number(d.Percent).Cmp(number(best.Percent)) > 0 {
 				best = d
 			}
 		}
-		bases[best.ID] += s.owed[meter]
+		bases[best.ID] += s.owed[each]
 		sum := floor(product(big.NewRat(-bases[best.ID], 100), number(best.Percent)))
-		s.book("discount", best.ID, meter, sum-s.billed[Line{s.currency, s.month, "discount", best.ID}])
+		s.book("discount", best.ID, each, sum-s.billed[Line{s.currency, s.month, "discount", best.ID}])
 	}
 }
 
+// surcharges takes all bases before it books any. A minimum must have a currency.
+func (s *settlement) surcharges(all []Term) {
+	amounts := map[string]int64{}
+	for _, t := range all {
+		if !t.active(s.month) {
+			continue
+		}
+		amounts[t.ID] = floor(product(big.NewRat(s.net(t), 100), number(t.Percent)))
+		if t.Minimum != "" && t.Currency == s.currency {
+			amounts[t.ID] = max(amounts[t.ID], Term{Amount: t.Minimum}.Micros())
+		}
+	}
+	for id, micros := range amounts {
+		s.book("surcharge", id, item{}, micros)
+	}
+}
+
+// net adds up what a term covers.
+func (s *settlement) net(t Term) (micros int64) {
+	for each, amount := range s.owed {
+		if t.covers(each) {
+			micros += amount
+		}
+	}
+	return micros
+}
+
 // credits draws as much of each credit as it can without lowering an earlier draw: no set of
-// credits may pay more than the meters that they cover.
+// credits may pay more than the items that they cover.
 func (s *settlement) credits(all []Term) {
 	credits := slices.DeleteFunc(slices.Clone(all), func(c Term) bool { return c.Currency != s.currency || !c.active(s.month) })
+	for i := range credits {
+		if credits[i].Recurring {
+			credits[i].Until = s.month
+		}
+	}
 	slices.SortFunc(credits, func(a, b Term) int { return cmp.Or(cmp.Compare(a.last(), b.last()), cmp.Compare(a.ID, b.ID)) })
 	left := s.total()
 	draws := make([]int64, len(credits))
 	for i, credit := range credits {
-		line := Line{s.currency, s.month, "prepaid", credit.ID}
-		draw := min(left, credit.Micros()-s.drawn(credit.ID))
+		draw := min(left, s.limit(credit, credits))
 		for subset := range 1 << i {
 			set := []Term{credit}
 			paid := int64(0)
@@ -288,19 +357,42 @@ func (s *settlement) credits(all []Term) {
 					paid += draws[j]
 				}
 			}
-			draw = min(draw, s.covered(set)-paid)
+			draw = min(draw, s.covered(set, credits)-paid)
 		}
 		draws[i] = max(0, draw)
 		left -= draws[i]
-		s.billed[line] = -draws[i]
+		s.billed[Line{s.currency, s.month, "prepaid", credit.ID}] = -draws[i]
 	}
 }
 
-func (s *settlement) covered(credits []Term) (micros int64) {
-	for meter, amount := range s.owed {
-		if slices.ContainsFunc(credits, func(c Term) bool { return c.covers(meter) }) {
-			micros += max(0, amount)
+// limit returns the most that one of the month's credits can pay.
+func (s *settlement) limit(credit Term, all []Term) int64 {
+	micros := credit.Micros()
+	if !credit.Recurring {
+		micros -= s.drawn(credit.ID)
+	}
+	if slices.ContainsFunc(all, Term.narrow) {
+		return min(micros, s.net(credit))
+	}
+	return micros
+}
+
+// covered returns what a set of the month's credits may pay. Refunds offset the amounts of their
+// meter or, if any credit is narrow, all that the same credits cover.
+func (s *settlement) covered(set, all []Term) (micros int64) {
+	groups := map[string]int64{}
+	for each, amount := range s.owed {
+		if !slices.ContainsFunc(set, func(c Term) bool { return c.covers(each) }) {
+			continue
 		}
+		group := meterOf(each.source)
+		if slices.ContainsFunc(all, Term.narrow) {
+			group = fmt.Sprint(slices.DeleteFunc(slices.Clone(all), func(c Term) bool { return !c.covers(each) }))
+		}
+		groups[group] += amount
+	}
+	for _, amount := range groups {
+		micros += max(0, amount)
 	}
 	return micros
 }

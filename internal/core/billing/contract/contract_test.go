@@ -116,3 +116,39 @@ func TestAccounts(t *testing.T) {
 		}
 	}
 }
+
+func TestWeighPerMonth(t *testing.T) {
+	terms := decode[Monthly](t, `{"per": "Month", "roundUpTo": "1", "included": "10", "tiers": {"steps": [{"upTo": "1", "factorMilli": 1000}, {"factorMilli": 500}]}}`)
+	for _, tc := range []struct{ month, quantity, want string }{
+		{"2027-04", "7200", "0"},
+		{"2027-01", "7440", "0"},
+		{"2027-04", "7201", "720"},
+		{"2028-02", "8352", "1044"}, // 12 × 696 hours: one at the full price, and one at half.
+	} {
+		in, _ := terms.In(bill.MonthNamed(tc.month))
+		if got := in.Weigh(decode[decimal.Decimal](t, `"`+tc.quantity+`"`)).Weighted.String(); got != tc.want {
+			t.Errorf("%s in %s weighs %s, want %s", tc.quantity, tc.month, got, tc.want)
+		}
+	}
+}
+
+func TestDrawByClassAndOffering(t *testing.T) {
+	owed := map[Item]money.Micros{
+		{"storage/ssd", "plans/web"}: 60, {"storage/hdd", "plans/web"}: 20, {"", "plans/web"}: -30, {"storage/ssd", "plans/db"}: 40, {"", "plans/db"}: 10,
+	}
+	web := Limits{Offerings: []string{"plans/web"}}
+	ssd := Limits{Meters: []meter.Name{"storage/ssd"}}
+	for name, tc := range map[string]struct {
+		credits []Credit
+		want    []money.Micros
+	}{
+		"Class":        {[]Credit{{Available: 1000, Limits: Limits{Meters: []meter.Name{"storage/hdd"}}}}, []money.Micros{20}},
+		"WithoutMeter": {[]Credit{{Available: 1000, Limits: Limits{Offerings: []string{"plans/db"}}}}, []money.Micros{50}},
+		"LessARefund":  {[]Credit{{Available: 1000, Limits: web}, {Available: 1000, Limits: web}}, []money.Micros{50, 0}},
+		"LeavesRoom":   {[]Credit{{Available: 40, Limits: ssd}, {Available: 1000, Limits: web}}, []money.Micros{40, 50}},
+	} {
+		if diff := cmp.Diff(tc.want, Draw(tc.credits, owed, 100)); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}

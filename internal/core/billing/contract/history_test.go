@@ -137,17 +137,23 @@ func TestCheckCredits(t *testing.T) {
 		ended  bool // January is not closed.
 		want   string
 	}{
-		"AtTheDraw":      {starter, change{terms: credit("starter", "60.5", "")}, true, false, "<nil>"},
-		"BelowTheDraw":   {starter, change{terms: credit("starter", "60.499999", "")}, true, false, "spec.credits[0].amount is too low: 60.500000 EUR are drawn"},
-		"OtherCurrency":  {starter, change{terms: strings.Replace(starter, "EUR", "USD", 1)}, true, false, "spec.credits[0].currency cannot be changed"},
-		"Renamed":        {starter, change{terms: credit("starter-2027", "100", "")}, true, false, "credit starter cannot be removed"},
-		"RemovedEarlier": {"", change{terms: discount("10", "")}, true, false, "<nil>"},
-		"LoweredEarlier": {credit("starter", "40", ""), change{terms: credit("starter", "40", untilJanuary)}, true, false, "<nil>"},
-		"RenamedUnused":  {starter, change{terms: credit("starter-2027", "100", "")}, false, false, "<nil>"},
-		"RenamedInGrace": {starter, change{terms: credit("starter-2027", "100", "")}, false, true, "starter-2027 cannot replace credit starter, which still pays for 2027-01"},
-		"RenamedForIt":   {starter, change{terms: credit("starter-2027", "100", ""), annotation: "2027-01"}, false, true, "<nil>"},
-		"TidiedAway":     {credit("starter", "60", untilJanuary), change{}, false, true, "<nil>"},
-		"Rotated":        {credit("starter", "60", untilJanuary), change{terms: credit("february", "60", fromFebruary)}, false, true, "<nil>"},
+		"NowRecurring":      {starter, change{terms: credit("starter", "10", recurring)}, true, false, "<nil>"},
+		"RecurringLowered":  {credit("starter", "50", recurring), change{terms: credit("starter", "10", recurring)}, true, true, "<nil>"},
+		"RecurringRenamed":  {credit("starter", "50", recurring), change{terms: credit("free", "50", recurring)}, true, true, "<nil>"},
+		"RecurringTwice":    {credit("starter", "50", recurring), change{terms: credit("free", "50", recurring+`, "from": "2027-01"`)}, true, true, "free cannot replace credit starter"},
+		"NoLongerRecurring": {credit("starter", "50", recurring), change{terms: credit("starter", "50", "")}, true, false, "recurring cannot be turned off: the 60.500000 EUR"},
+		"OnceAboveTheDraws": {credit("starter", "50", recurring), change{terms: starter}, true, false, "<nil>"},
+		"AtTheDraw":         {starter, change{terms: credit("starter", "60.5", "")}, true, false, "<nil>"},
+		"BelowTheDraw":      {starter, change{terms: credit("starter", "60.499999", "")}, true, false, "spec.credits[0].amount is too low: 60.500000 EUR are drawn"},
+		"OtherCurrency":     {starter, change{terms: strings.Replace(starter, "EUR", "USD", 1)}, true, false, "spec.credits[0].currency cannot be changed"},
+		"Renamed":           {starter, change{terms: credit("starter-2027", "100", "")}, true, false, "credit starter cannot be removed"},
+		"RemovedEarlier":    {"", change{terms: discount("10", "")}, true, false, "<nil>"},
+		"LoweredEarlier":    {credit("starter", "40", ""), change{terms: credit("starter", "40", untilJanuary)}, true, false, "<nil>"},
+		"RenamedUnused":     {starter, change{terms: credit("starter-2027", "100", "")}, false, false, "<nil>"},
+		"RenamedInGrace":    {starter, change{terms: credit("starter-2027", "100", "")}, false, true, "starter-2027 cannot replace credit starter, which still pays for 2027-01"},
+		"RenamedForIt":      {starter, change{terms: credit("starter-2027", "100", ""), annotation: "2027-01"}, false, true, "<nil>"},
+		"TidiedAway":        {credit("starter", "60", untilJanuary), change{}, false, true, "<nil>"},
+		"Rotated":           {credit("starter", "60", untilJanuary), change{terms: credit("february", "60", fromFebruary)}, false, true, "<nil>"},
 	} {
 		tc.next.at = first
 		h := historyOf(t, change{at: inJanuary, terms: tc.before}, tc.next)
@@ -160,6 +166,46 @@ func TestCheckCredits(t *testing.T) {
 		}
 		if got := fmt.Sprint(s.CheckCredits(h[1])); !strings.Contains(got, tc.want) {
 			t.Errorf("%s: got %s, want %s", name, got, tc.want)
+		}
+	}
+}
+
+const recurring = `, "recurring": true`
+
+func TestAMonthKeepsItsSurcharges(t *testing.T) {
+	surcharge := func(percent, more string) string {
+		return `"surcharges": [{"id": "support", "percent": "` + percent + `", "minimum": "800"` + more + `}]`
+	}
+	for name, tc := range map[string]struct {
+		before string
+		next   change
+		want   string // The percentages, whether January is outdated, and whether it owes a minimum.
+	}{
+		"Changed":   {surcharge("15", ""), change{terms: surcharge("20", "")}, "[15] true true"},
+		"Removed":   {surcharge("15", ""), change{}, "[15] true true"},
+		"Added":     {"", change{terms: surcharge("20", "")}, "[] true false"},
+		"Dated":     {"", change{terms: surcharge("20", `, "from": "2027-01"`)}, "[20] false true"},
+		"Ended":     {surcharge("15", ""), change{terms: surcharge("15", untilJanuary)}, "[15] false true"},
+		"Annotated": {surcharge("15", ""), change{terms: surcharge("20", ""), annotation: "2027-01"}, "[20] false true"},
+	} {
+		tc.next.at = january.End().Add(time.Hour)
+		h := historyOf(t, change{at: inJanuary, terms: tc.before}, tc.next)
+		var percents []string
+		for _, s := range h.In(january).Surcharges {
+			percents = append(percents, s.Percent.String())
+		}
+		owes := len(MinimumMonths([]History{h}, january, february)) > 0
+		if got := fmt.Sprint(percents, h.Outdated(january), owes); got != tc.want {
+			t.Errorf("%s: got %s, want %s", name, got, tc.want)
+		}
+	}
+}
+
+func TestClustersRepeatTheMinimumOfASurcharge(t *testing.T) {
+	for terms, want := range map[string]int{`{"id": "a", "percent": "15"}`: 0, `{"id": "a", "percent": "15", "minimum": "800"}`: 1} {
+		a := decode[Account](t, `{"name": "acme", "createdAt": "2027-01-01T00:00:00Z", "surcharges": [`+terms+`]}`)
+		if got := Repetitions(append(a.Holdings("eu", nil), a.Holdings("us", nil)...), Months{}); len(got) != want {
+			t.Errorf("%s: got %v, want %d", terms, got, want)
 		}
 	}
 }

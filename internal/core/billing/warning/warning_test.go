@@ -138,7 +138,12 @@ func TestPriceBook(t *testing.T) {
 	marker := func(v string) map[string]string { return map[string]string{"active": v} }
 	run(t, map[string]testCase{
 		"RoundedToZero":      {Rates(book("0.0000004")), ReasonRateRoundedToZero, `rates.pvGbHour "0.0000004"`},
-		"RoundedUp":          {got: Rates(book("0.0000005"))},
+		"RoundedUp":          {Rates(book("0.0000005")), ReasonRateRounded, "charged as 0.000001, which is 100% more"},
+		"LosesDigits":        {Rates(book("0.003515625")), ReasonRateRounded, `rates.pvGbHour "0.003515625" is charged as 0.003516, which is 0.011% more`},
+		"RoundedDown":        {Rates(book("0.0000544")), ReasonRateRounded, "0.735% less"},
+		"TinyError":          {Rates(book("10.0000001")), ReasonRateRounded, "under 0.001% less"},
+		"TrailingZeros":      {got: Rates(book("0.03100000"))},
+		"DuplicateMeter":     {Offering(pricing.Terms{Items: []pricing.Item{{Meter: "cpuHour"}, {Meter: "cpuHour"}}}, nil), ReasonDuplicateMeter, "basis: Max"},
 		"Zero":               {got: Rates(book("0.00000000"))},
 		"Tenfold":            {change("0.031", "0.31"), ReasonLargeRateChange, "from 0.031 EUR to 0.31 EUR"},
 		"Tenth":              {change("0.31", "0.031"), ReasonLargeRateChange, "from 0.31 EUR to 0.031 EUR"},
