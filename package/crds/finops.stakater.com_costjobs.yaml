@@ -121,7 +121,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                       required:
                       - currency
@@ -655,7 +655,7 @@ spec:
                                 18 digits on each side of the point, such as "0.031"
                               messageExpression: 'self.startsWith(''-'') ? ''must
                                 not be negative: use a plain decimal such as "0.031"''
-                                : ”'
+                                : ""'
                               rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         required:
                         - amount

@@ -99,7 +99,7 @@ spec:
                     - message: must be a quoted plain decimal with at most 18 digits
                         on each side of the point, such as "0.031"
                       messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : ”'
+                        use a plain decimal such as "0.031"'' : ""'
                       rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                   healthQuery:
                     description: |-

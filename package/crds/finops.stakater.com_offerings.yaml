@@ -169,7 +169,7 @@ spec:
                                   18 digits on each side of the point, such as "0.031"
                                 messageExpression: 'self.startsWith(''-'') ? ''must
                                   not be negative: use a plain decimal such as "0.031"''
-                                  : ”'
+                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             per:
                               description: |-
@@ -191,7 +191,7 @@ spec:
                                   18 digits on each side of the point, such as "0.031"
                                 messageExpression: 'self.startsWith(''-'') ? ''must
                                   not be negative: use a plain decimal such as "0.031"''
-                                  : ”'
+                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             scope:
                               description: |-
@@ -236,7 +236,7 @@ spec:
                                             the point, such as "0.031"
                                           messageExpression: 'self.startsWith(''-'')
                                             ? ''must not be negative: use a plain
-                                            decimal such as "0.031"'' : ”'
+                                            decimal such as "0.031"'' : ""'
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                                     required:
                                     - factorMilli
@@ -327,7 +327,7 @@ spec:
                                   18 digits on each side of the point, such as "0.031"
                                 messageExpression: 'self.startsWith(''-'') ? ''must
                                   not be negative: use a plain decimal such as "0.031"''
-                                  : ”'
+                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             per:
                               description: |-
@@ -349,7 +349,7 @@ spec:
                                   18 digits on each side of the point, such as "0.031"
                                 messageExpression: 'self.startsWith(''-'') ? ''must
                                   not be negative: use a plain decimal such as "0.031"''
-                                  : ”'
+                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                             scope:
                               description: |-
@@ -394,7 +394,7 @@ spec:
                                             the point, such as "0.031"
                                           messageExpression: 'self.startsWith(''-'')
                                             ? ''must not be negative: use a plain
-                                            decimal such as "0.031"'' : ”'
+                                            decimal such as "0.031"'' : ""'
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                                     required:
                                     - factorMilli

@@ -105,7 +105,7 @@ spec:
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
                         messageExpression: 'self.startsWith(''-'') ? ''must not be
-                          negative: use a plain decimal such as "0.031"'' : ”'
+                          negative: use a plain decimal such as "0.031"'' : ""'
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                   required:
                   - meter
@@ -242,7 +242,7 @@ spec:
                                 18 digits on each side of the point, such as "0.031"
                               messageExpression: 'self.startsWith(''-'') ? ''must
                                 not be negative: use a plain decimal such as "0.031"''
-                                : ”'
+                                : ""'
                               rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         required:
                         - meter
@@ -272,7 +272,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         gpuHour:
                           description: GPUHour replaces rates.gpuHour.
@@ -283,7 +283,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         networkGiB:
                           description: NetworkGiB replaces rates.networkGiB.
@@ -294,7 +294,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         pvGbHour:
                           description: PVGbHour replaces rates.pvGbHour.
@@ -305,7 +305,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         ramGbHour:
                           description: RAMGbHour replaces rates.ramGbHour.
@@ -316,7 +316,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         spotCPUHour:
                           description: SpotCPUHour replaces rates.spotCPUHour.
@@ -327,7 +327,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                         spotRAMGbHour:
                           description: SpotRAMGbHour replaces rates.spotRAMGbHour.
@@ -338,7 +338,7 @@ spec:
                               digits on each side of the point, such as "0.031"
                             messageExpression: 'self.startsWith(''-'') ? ''must not
                               be negative: use a plain decimal such as "0.031"'' :
-                              ”'
+                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
                       type: object
                   required:
