@@ -208,7 +208,7 @@ func TestMonthEndOutput(t *testing.T) {
 	}
 
 	wantJSON("statements", `{"statements":[]}`)
-	wantJSON(creditJanuary, `{"created":true,"adjustments":[{"id":"c1","kind":"credit","uid":"UID","namespace":"acme","name":"acme-web",
+	wantJSON(creditJanuary, `{"statementChange":{"EUR":"-1500000"},"created":true,"adjustments":[{"id":"c1","kind":"credit","uid":"UID","namespace":"acme","name":"acme-web",
 		"meter":null,"period":"2027-01","billingPeriod":"2027-01","currency":"EUR","amountMicros":"-1500000","reason":"Outage","reverses":null,
 		"createdAt":"2027-02-03T12:00:00Z","databaseRole":"`+db.Pool.Config().ConnConfig.User+`"}]}`)
 	const (
