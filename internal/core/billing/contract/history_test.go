@@ -181,12 +181,12 @@ func TestAMonthKeepsItsSurcharges(t *testing.T) {
 		next   change
 		want   string // The percentages, whether January is outdated, and whether it owes a minimum.
 	}{
-		"Changed":   {surcharge("15", ""), change{terms: surcharge("20", "")}, "[15] true true"},
-		"Removed":   {surcharge("15", ""), change{}, "[15] true true"},
-		"Added":     {"", change{terms: surcharge("20", "")}, "[] true false"},
-		"Dated":     {"", change{terms: surcharge("20", `, "from": "2027-01"`)}, "[20] false true"},
-		"Ended":     {surcharge("15", ""), change{terms: surcharge("15", untilJanuary)}, "[15] false true"},
-		"Annotated": {surcharge("15", ""), change{terms: surcharge("20", ""), annotation: "2027-01"}, "[20] false true"},
+		"Changed":   {surcharge("15", ""), change{terms: surcharge("20", "")}, "[15] outdated=true owes=true"},
+		"Removed":   {surcharge("15", ""), change{}, "[15] outdated=true owes=true"},
+		"Added":     {"", change{terms: surcharge("20", "")}, "[] outdated=true owes=false"},
+		"Dated":     {"", change{terms: surcharge("20", `, "from": "2027-01"`)}, "[20] outdated=false owes=true"},
+		"Ended":     {surcharge("15", ""), change{terms: surcharge("15", untilJanuary)}, "[15] outdated=false owes=true"},
+		"Annotated": {surcharge("15", ""), change{terms: surcharge("20", ""), annotation: "2027-01"}, "[20] outdated=false owes=true"},
 	} {
 		tc.next.at = january.End().Add(time.Hour)
 		h := historyOf(t, change{at: inJanuary, terms: tc.before}, tc.next)
@@ -195,7 +195,7 @@ func TestAMonthKeepsItsSurcharges(t *testing.T) {
 			percents = append(percents, s.Percent.String())
 		}
 		owes := len(MinimumMonths([]History{h}, january, february)) > 0
-		if got := fmt.Sprint(percents, h.Outdated(january), owes); got != tc.want {
+		if got := fmt.Sprintf("%v outdated=%t owes=%t", percents, h.Outdated(january), owes); got != tc.want {
 			t.Errorf("%s: got %s, want %s", name, got, tc.want)
 		}
 	}

@@ -36,7 +36,7 @@ type Balance struct {
 	From    bill.Month  `json:"from,omitempty"`  // The first month that it can pay.
 	Until   bill.Month  `json:"until,omitempty"` // The last one.
 
-	// Recurring means that each month is granted the amount anew.
+	// Recurring means that each month has the whole amount.
 	Recurring bool `json:"recurring,omitempty"`
 
 	// Expired is what was unused at the end of Until or, if Recurring, of the statement's month.
