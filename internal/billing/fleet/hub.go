@@ -31,7 +31,7 @@ const importedTables = `finops_schema_migrations, cluster_ids, billing_accounts,
 subscription_namespaces, subscription_watermarks, subscription_charges, adjustments, billing_periods, billing_cutoffs, statements, statement_lines,
 pricebooks, usage_claims, idle_hours, reratings, rerated_quantities, custom_meters,
 allocation_hours, provider_allocations, custom_meter_hours, custom_usage, custom_doubts, charge_sums, stored_charge_sums, pending_charge_sums,
-shared_costs, cloud_deliveries, cloud_costs`
+shared_costs, cloud_deliveries, cloud_costs, pooled_hours, pooled_usage`
 
 // The limit keeps the schema's name within PostgreSQL's 63 bytes.
 var validServer = regexp.MustCompile(`^[a-z_][a-z0-9_-]{0,51}$`)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
@@ -26,15 +27,21 @@ type draft struct {
 	cutoffs            spans
 	idle               idleSharing
 	contracted         contracted
+	pooled             *unbilled.PoolCount // Nil if no SharedCost selects a namespace.
 	hold               Hold
 	blockers, warnings []bill.Blocker
 }
 
 func newDraft(ctx context.Context, snap *store.Snapshot, history store.Closes, q CloseRequest) (*draft, error) {
-	d, err := newUncheckedDraft(ctx, snap, history, q)
+	pooled, err := unbilled.CountPools(ctx, snap, q.Month, q.Now)
 	if err != nil {
 		return nil, err
 	}
+	d, err := newUncheckedDraft(ctx, withPooled(snap, pooled), history, q)
+	if err != nil {
+		return nil, err
+	}
+	d.pooled = pooled
 	if err := d.check(ctx, snap, d.earlierOpen, d.unbilled); err != nil {
 		return nil, err
 	}
@@ -87,8 +94,8 @@ func (d *draft) complete(ctx context.Context, snap *store.Snapshot) error {
 }
 
 // build sets the statements, cut-offs, idle shares and contract lines from the unbilled charges.
-func (d *draft) build(ctx context.Context, snap *store.Snapshot, unbilled []chargeSum) error {
-	charges, err := billable(ctx, store.ChargeReader{Snapshot: snap, Priced: true}, unbilled)
+func (d *draft) build(ctx context.Context, snap *store.Snapshot, sums []chargeSum) error {
+	charges, err := billable(ctx, store.ChargeReader{Snapshot: snap, Priced: true}, sums)
 	if err != nil {
 		return err
 	}
@@ -168,6 +175,9 @@ func (d *draft) issue(ctx context.Context, snap *store.Snapshot, lastSerial int6
 		if err := postgres.AddAdjustments(ctx, snap.Tx, snap.ClusterID, d.contracted.rows, c.ClosedAt); err != nil {
 			return err
 		}
+	}
+	if err := d.storePooled(ctx, snap); err != nil {
+		return err
 	}
 	return d.idle.store(ctx, snap, d.Month, c.ClosedAt)
 }

@@ -21,6 +21,7 @@ const ReasonExamplePrices = "ExamplePrices"
 type exampleUsage struct {
 	hours   bill.Period
 	sources []meter.Name
+	pool    string // The SharedCost that has the usage, or empty for charges.
 }
 
 // checkExamplePrices adds a blocker for each month with billed charges at example rates. That
@@ -91,20 +92,26 @@ func (d *draft) billedExamples(found []store.ExampleCharges) map[bill.Month]*exa
 // because the month would otherwise block all later ones.
 func (d *draft) blockExamples(ctx context.Context, snap *store.Snapshot, month bill.Month, u *exampleUsage) error {
 	meters := slices.SortedFunc(slices.Values(u.sources), meter.Compare)
+	subject := u.hours.String()
+	verb := "charged"
+	if u.pool != "" {
+		subject = "SharedCost " + u.pool
+		verb = "pooled"
+	}
 	err := u.requireRetained(ctx, snap)
 	if _, dropped := errors.AsType[*bill.RefusalError](err); dropped {
-		d.blockf(bill.ReasonDataDropped, u.hours.String(),
-			"Usage of the meters %v was charged at example prices, and retention has dropped it, so it cannot be re-rated. Correct the amounts with adjust.", meters)
+		d.blockf(bill.ReasonDataDropped, subject,
+			"Usage of the meters %v was %s at example prices, and retention has dropped it, so it cannot be re-rated. Correct the amounts with adjust.", meters, verb)
 		return nil
 	}
 	if err != nil {
 		return err
 	}
 	const layout = "2006-01-02T15"
-	d.blockf(ReasonExamplePrices, u.hours.String(),
-		`Usage of the meters %v was charged at example prices. Write a PriceBook with your rates for them, or with "0" to bill nothing, and run: `+
-			`kubectl finops rerate --database --id prices-%s --reason "Replace example prices" --period %[2]s --from %s --to %s -f FILE`,
-		meters, month, u.hours.From.Format(layout), u.hours.To.Format(layout))
+	d.blockf(ReasonExamplePrices, subject,
+		`Usage of the meters %v was %s at example prices. Write a PriceBook with your rates for them, or with "0" to bill nothing, and run: `+
+			`kubectl finops rerate --database --id prices-%s --reason "Replace example prices" --period %[3]s --from %s --to %s -f FILE`,
+		meters, verb, month, u.hours.From.Format(layout), u.hours.To.Format(layout))
 	return nil
 }
 

@@ -50,7 +50,7 @@ func (s *Snapshot) withoutRerated(ctx context.Context, all []ExampleCharges) ([]
 	for _, c := range all {
 		month := bill.MonthOf(c.Hours[0])
 		if _, read := layers[month]; !read {
-			if layers[month], err = s.layers(ctx, month); err != nil {
+			if layers[month], err = s.Layers(ctx, month); err != nil {
 				return nil, err
 			}
 		}
@@ -63,7 +63,8 @@ func (s *Snapshot) withoutRerated(ctx context.Context, all []ExampleCharges) ([]
 	return left, nil
 }
 
-func (s *Snapshot) layers(ctx context.Context, month bill.Month) ([]*rerating.Layer, error) {
+// Layers returns the layers of [Snapshot.Reratings].
+func (s *Snapshot) Layers(ctx context.Context, month bill.Month) ([]*rerating.Layer, error) {
 	stored, err := s.Reratings(ctx, month)
 	if err != nil {
 		return nil, err

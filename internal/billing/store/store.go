@@ -73,7 +73,8 @@ type Snapshot struct {
 	Aggregation string
 	Scope       Scope
 
-	owned []string // The uids of the Subscriptions in Scope.NamespaceUIDs.
+	owned  []string    // The uids of the Subscriptions in Scope.NamespaceUIDs.
+	pooled PooledMonth // See WithPooled.
 }
 
 // settingsSQL prepares a transaction for large aggregations. Custom plans let the planner

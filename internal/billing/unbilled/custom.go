@@ -79,9 +79,16 @@ func eachSources(ctx context.Context, snap *store.Snapshot, spans []span, visit 
 	})
 }
 
-// addSeries adds one hour of a series. It splits the hour at the minutes in which the
-// Subscriptions that select the series start or end, so that each part has fixed payers.
+// addSeries adds one hour of a series.
 func (t *tally) addSeries(s *charge.Series, index charge.SourceIndex[*span]) error {
+	return eachSelection(s, index, func(selection charge.Selection, payers []Subscription) {
+		t.addSelection(s.Namespace, selection, payers, bill.Period{From: s.Hour, To: s.Hour.Add(hour.Length)})
+	})
+}
+
+// eachSelection splits one hour of a series at the minutes in which the Subscriptions that select
+// it start or end, so that each part has fixed payers.
+func eachSelection(s *charge.Series, index charge.SourceIndex[*span], visit func(charge.Selection, []Subscription)) error {
 	var owners []*span
 	if s.Namespace != "" {
 		owners = slices.DeleteFunc(index.Owners(s.Workload), func(o *span) bool { return s.Hour.Before(o.FirstWindow) || !s.Hour.Before(o.EndWindow) })
@@ -105,7 +112,7 @@ func (t *tally) addSeries(s *charge.Series, index charge.SourceIndex[*span]) err
 				payers = append(payers, o.Subscription)
 			}
 		}
-		t.addSelection(s.Namespace, selection, payers, bill.Period{From: s.Hour, To: s.Hour.Add(hour.Length)})
+		visit(selection, payers)
 	}
 	return nil
 }

@@ -66,6 +66,9 @@ func readHours(ctx context.Context, snap *store.Snapshot, p bill.Period, now tim
 		snap.Query("the collected hours", sqlFile("hours"), pgx.NamedArgs{"from": p.From, "to": p.To, "aggregation": snap.Aggregation}))
 }
 
+// dropped reports whether retention has dropped the hour's allocations.
+func (h storedHour) dropped() bool { return !h.Stored && h.CollectedRows > 0 }
+
 // verdict returns the verdict on the hour's allocations.
 func (h storedHour) verdict() collection.Verdict {
 	facts := collection.HourFacts{State: h.State, Doubt: h.Doubt}
@@ -74,7 +77,7 @@ func (h storedHour) verdict() collection.Verdict {
 		facts.Rows = collection.RowsFinal
 	case h.Stored:
 		facts.Rows = collection.RowsProvisional
-	case h.CollectedRows > 0:
+	case h.dropped():
 		facts.Rows = collection.RowsDropped
 	default:
 		facts.Rows = collection.RowsNone

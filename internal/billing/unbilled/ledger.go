@@ -84,12 +84,17 @@ func (l *ledger) measured() []meter.Name {
 	return slices.DeleteFunc(slices.Clone(l.query.Meters), func(m meter.Name) bool { return l.catalog[m].Kind == meter.Declared })
 }
 
-// verdict returns the verdict on the hour of a custom meter that starts at h.
-func (l *ledger) verdict(name meter.Name, h time.Time) collection.Verdict {
+// facts describes the hour of a custom meter that starts at h, as it was collected.
+func (l *ledger) facts(name meter.Name, h time.Time) collection.HourFacts {
 	entry := l.at(name, h)
 	lifetime := l.lifetimes[name]
 	deleted := !lifetime.End.IsZero() && !h.Before(lifetime.End)
-	facts := collection.HourFacts{CustomMeter: true, State: entry.State, Doubt: entry.Doubt, Doubted: entry.Doubted, Held: entry.Held, NotExpected: h.Before(lifetime.First) || deleted}
+	return collection.HourFacts{CustomMeter: true, State: entry.State, Doubt: entry.Doubt, Doubted: entry.Doubted, Held: entry.Held, NotExpected: h.Before(lifetime.First) || deleted}
+}
+
+// verdict returns the verdict on the hour of a custom meter that starts at h.
+func (l *ledger) verdict(name meter.Name, h time.Time) collection.Verdict {
+	facts := l.facts(name, h)
 	if l.dropped.Has(name, h) {
 		facts.Rows = collection.RowsDropped
 	}

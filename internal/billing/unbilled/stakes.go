@@ -122,6 +122,11 @@ func (a *appraisal) observed(s *span, name meter.Name, namespace string) bool {
 	return unknown*percent <= int(end.Sub(hour.Later(a.hours.First, s.Active.ActivatedAt))/time.Minute)
 }
 
+// unused reports whether a stake is unknown only because the namespace does not use the meter.
+func (a *appraisal) unused(stake charge.Stake, d *postgres.PricedDoubt, s *span, namespace string) bool {
+	return stake.Unbounded && d.Cause == series.ExporterDown && a.observed(s, d.Meter, namespace)
+}
+
 func (a *appraisal) readPayers(ctx context.Context, snap *store.Snapshot, p bill.Period, now time.Time) error {
 	hours, err := readHours(ctx, snap, p, now)
 	if err != nil {
@@ -184,10 +189,7 @@ func (a *appraisal) stakes(d *postgres.PricedDoubt) (stakes []Stake) {
 			return
 		}
 		stake := a.price(d, namespace, s.custom[i], book.Custom)
-		if stake.Unbounded && d.Cause == series.ExporterDown && a.observed(s, d.Meter, namespace) {
-			return // The namespace does not use the meter.
-		}
-		if !stake.IsZero() {
+		if !stake.IsZero() && !a.unused(stake, d, s, namespace) {
 			stakes = append(stakes, Stake{Stake: stake, UID: s.UID, VersionID: s.VersionID, Namespace: namespace, Currency: book.Currency})
 		}
 	}

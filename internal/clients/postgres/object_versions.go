@@ -68,9 +68,9 @@ func (t VersionTable) History(ctx context.Context, db DB, clusterID, uid string)
 }
 
 // KindsInUse says which optional kinds a cluster has or had.
-type KindsInUse struct{ Meters, Accounts bool }
+type KindsInUse struct{ Meters, Accounts, SharedCosts, CloudCosts bool }
 
 // ReadKindsInUse runs one statement, after which callers can skip the work for unused kinds.
 func ReadKindsInUse(ctx context.Context, db DB, clusterID string) (KindsInUse, error) {
-	return One[KindsInUse](ctx, db, NewQuery("find the custom meters and accounts", sqlFile("kinds_in_use"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
+	return One[KindsInUse](ctx, db, NewQuery("find the kinds in use", sqlFile("kinds_in_use"), pgx.StrictNamedArgs{"cluster_id": clusterID}))
 }

@@ -94,7 +94,7 @@ func TestPlansWithStaleStatistics(t *testing.T) {
 		sql := postgres.LoadSQL(embed.FS{}) // It falls back to the files of the package.
 		rows, err := tx.Query(t.Context(), "EXPLAIN "+sql("usage_matches")+sql("usage_coverage")+sql("usage"), pgx.StrictNamedArgs{
 			"cluster_id": billingCluster, "aggregation": aggregation, "first_hour": hours.First, "end_hour": hours.End,
-			"count_first": hours.First, "count_end": hours.End, "by_namespace": false,
+			"count_first": hours.First, "count_end": hours.End, "by_namespace": false, "by_hour": true,
 		})
 		must(err)
 		plan, err := pgx.CollectRows(rows, pgx.RowTo[string])

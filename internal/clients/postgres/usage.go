@@ -236,7 +236,7 @@ func scanUsage(ctx context.Context, db DB, q Query) iter.Seq2[Usage, error] {
 func (q UsageQuery) args(byNamespace bool) pgx.StrictNamedArgs {
 	args := pgx.StrictNamedArgs{
 		"cluster_id": q.ClusterID, "aggregation": q.Aggregation, "first_hour": q.First, "end_hour": q.End,
-		"count_first": q.TotalsFor.First, "count_end": q.TotalsFor.End, "by_namespace": byNamespace,
+		"count_first": q.TotalsFor.First, "count_end": q.TotalsFor.End, "by_namespace": byNamespace, "by_hour": !byNamespace,
 	}
 	if q.Inline == nil {
 		return args

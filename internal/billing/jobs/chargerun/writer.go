@@ -56,6 +56,7 @@ func (w writer) writeBatches(ctx context.Context, p plan) (batchTotals, error) {
 		bw.checkSources(ctx, w.log)
 	}
 	if w.scope.kind == scopeAll {
+		bw.updatePools(ctx, w.reporter)
 		bw.reportUnselected(ctx, w.reporter)
 	}
 	return bw.totals, nil

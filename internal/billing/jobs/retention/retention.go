@@ -72,5 +72,8 @@ func Run(ctx context.Context, s Settings, allCharged bool, c clock.PassiveClock,
 				"olderThan", now.Add(-time.Duration(policy.days)*24*time.Hour).Format(time.DateOnly))
 		}
 	}
-	return nil
+	if !s.Enabled() {
+		return nil
+	}
+	return postgres.ExpirePooledHours(ctx, pool, s.ClusterID)
 }

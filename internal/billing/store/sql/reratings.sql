@@ -1,6 +1,8 @@
 -- The re-ratings of a month, oldest first. One without covered applies to the Subscriptions that it booked a difference
 -- for, until their first hour that was not final when it ran.
 SELECT r.id, r.prices, r.meters AS named, coalesce(r.first_hour, r.period) AS "from", r.covered IS NULL AS complete, r.has_quantities,
+       CASE WHEN r.subscription_uid IS NULL AND r.namespaces = '{}'
+            THEN least(r.end_hour, date_trunc('hour', r.created_at, 'UTC')) END AS pools_end,
        coalesce(r.covered, (SELECT jsonb_object_agg(a.uid, jsonb_build_object('end', coalesce(later.first_hour, @to)))
                               FROM (SELECT DISTINCT subscription_uid AS uid
                                       FROM adjustments

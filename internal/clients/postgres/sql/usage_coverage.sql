@@ -1,6 +1,6 @@
 -- Continues usage_matches.sql. `billable` pairs each Subscription with the rows that it selects. `totals` sums all rows of
 -- the hours from @count_first to @count_end by the Subscriptions that pay for them, for charge.Selection. It has one
--- group per hour, or with @by_namespace per namespace. Its sums are scaled as those of usage.sql.
+-- group per hour with @by_hour, and per namespace with @by_namespace. Its sums are scaled as those of usage.sql.
 , matched AS (
     -- A row counts once, however many sources of a Subscription select it.
     SELECT DISTINCT subscription, row FROM matches
@@ -64,7 +64,7 @@
      WHERE m.hour >= @count_first AND m.hour < @count_end AND whole > 0
        AND (p.row IS NOT NULL OR NOT pseudo) -- OpenCost's reserved namespaces count only if a source names them.
      GROUP BY 1, 2, 3, 4, 5,
-              CASE WHEN NOT @by_namespace::boolean THEN hour END,
+              CASE WHEN @by_hour::boolean THEN hour END,
               CASE WHEN by_request THEN ARRAY[requested.cpu = 0, requested.cpu > used.cpu, requested.gpu = 0,
                                               requested.gpu > used.gpu, requested.ram = 0, requested.ram > used.ram] END
 )

@@ -30,6 +30,10 @@ type Layer struct {
 	From    time.Time
 	Covered map[string]Coverage
 
+	// PoolsEnd is the end of the hours in which the rates also apply to the usage that SharedCosts
+	// pool. It is zero if the layer selects only some Subscriptions, and unused if Covered is nil.
+	PoolsEnd time.Time
+
 	// Complete means that the layer voids earlier ones, and that a rate, meter or fee that
 	// its objects omit is not charged. Otherwise only those in Named are removed from an
 	// Offering that omits them.
@@ -170,6 +174,17 @@ func StackOf(layers []*Layer, uid string) Stack {
 	for _, l := range layers {
 		if c, covered := l.Covered[uid]; covered || l.Covered == nil {
 			s = append(s, entry{l, c})
+		}
+	}
+	return s
+}
+
+// StackOfPools returns the layers that cover the usage that SharedCosts pool. layers must be oldest first.
+func StackOfPools(layers []*Layer) Stack {
+	var s Stack
+	for _, l := range layers {
+		if l.Covered == nil || !l.PoolsEnd.IsZero() {
+			s = append(s, entry{l, Coverage{End: l.PoolsEnd}})
 		}
 	}
 	return s
