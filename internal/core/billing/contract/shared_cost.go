@@ -2,7 +2,6 @@ package contract
 
 import (
 	"cmp"
-	"reflect"
 	"slices"
 	"time"
 
@@ -31,7 +30,7 @@ type SharedCost struct {
 	Meter       meter.Name      `json:"meter,omitempty"`
 	Recipients  Selector        `json:"recipients,omitzero"` // An empty one selects all.
 
-	// AppliesFrom is as in [Version].
+	// AppliesFrom is as in [Version], but each value dates only one version.
 	AppliesFrom string `json:"appliesFrom,omitempty"`
 
 	// Selected is what Namespaces selected. The database has no labels of namespaces without
@@ -43,72 +42,8 @@ type SharedCost struct {
 // deleted while it was selected stays in the pool of that month.
 type SelectedNamespace struct {
 	Name      string    `json:"name"`
+	UID       string    `json:"uid,omitempty"`
 	DeletedAt time.Time `json:"deletedAt,omitzero"`
-}
-
-// A SharedCostHistory holds the versions of all SharedCosts that have had one name, oldest first.
-// Going by name keeps an object that was restored from a backup from counting twice.
-type SharedCostHistory []SharedCost
-
-// In returns the version on which a month is settled, or nil: the one at the month's end, unless
-// a later one names the month.
-func (h SharedCostHistory) In(month bill.Month) *SharedCost {
-	var in *SharedCost
-	for i := range h {
-		// The from of a new object adds the SharedCost to ended months, but replaces none.
-		dated := h.isCreation(i) && h[i].names(month) && (in == nil || !h.lasts(in, month))
-		if dated || h.effectiveFrom(i).Before(month.End()) {
-			in = &h[i]
-		}
-	}
-	if in == nil || !in.Contains(month) || !h.lasts(in, month) {
-		return nil
-	}
-	return in
-}
-
-// Outdated reports whether a month is settled on another spec than the newest version has for it.
-func (h SharedCostHistory) Outdated(month bill.Month) bool {
-	in := h.In(month)
-	newest := &h[len(h)-1]
-	if !newest.DeletedAt.IsZero() {
-		return in != nil
-	}
-	if in == nil {
-		return newest.names(month) && newest.Contains(month)
-	}
-	return !newest.Contains(month) || !in.sameTerms(newest)
-}
-
-func (c *SharedCost) sameTerms(other *SharedCost) bool {
-	return c.Amount.Equal(other.Amount) && c.Currency == other.Currency && c.content() == other.content() &&
-		c.Split == other.Split && c.Meter == other.Meter &&
-		reflect.DeepEqual(c.Namespaces, other.Namespaces) && reflect.DeepEqual(c.Recipients, other.Recipients)
-}
-
-func (h SharedCostHistory) isCreation(i int) bool { return i == 0 || h[i].UID != h[i-1].UID }
-
-// effectiveFrom returns when version i takes effect. The annotation dates only the version that
-// sets or changes it.
-func (h SharedCostHistory) effectiveFrom(i int) time.Time {
-	recorded := h[i].ValidFrom
-	if h.isCreation(i) {
-		recorded = h[i].CreatedAt
-	}
-	if i > 0 && h[i].AppliesFrom == h[i-1].AppliesFrom {
-		return recorded
-	}
-	if month, valid := ParseAppliesFrom(h[i].AppliesFrom); valid {
-		return month.Start()
-	}
-	return recorded
-}
-
-// lasts reports whether the object of a version was not deleted before a month ended.
-func (h SharedCostHistory) lasts(v *SharedCost, month bill.Month) bool {
-	return !slices.ContainsFunc(h, func(other SharedCost) bool {
-		return other.UID == v.UID && !other.DeletedAt.IsZero() && other.DeletedAt.Before(month.End())
-	})
 }
 
 func (c *SharedCost) content() pool.Content {
