@@ -187,6 +187,8 @@ func TestDiscovery(t *testing.T) {
 		{"offerings/status", "Offering", true, nil, nil},
 		{"pricebooks", "PriceBook", true, finops, nil},
 		{"pricebooks/status", "PriceBook", true, nil, nil},
+		{"sharedcosts", "SharedCost", false, finops, nil},
+		{"sharedcosts/status", "SharedCost", false, nil, nil},
 		{"subscriptions", "Subscription", true, finops, nil},
 		{"subscriptions/status", "Subscription", true, nil, nil},
 		{"subscriptionsets", "SubscriptionSet", false, finops, nil},

@@ -99,7 +99,7 @@ func TestCreate(t *testing.T) {
 
 		"JobWithoutSpec":     {reason: "All of the spec has defaults.", manifest: costJob},
 		"JobChargeType":      {reason: "The charge collector type is accepted.", manifest: costJob, changes: []change{{"spec.type", "SubscriptionChargeCollection"}}},
-		"JobOtherType":       {reason: "Unknown types are rejected.", manifest: costJob, changes: []change{{"spec.type", "Everything"}}, want: rejection{"spec.type", `supported values: "ResourceCostCollection", "SubscriptionChargeCollection", "CustomMeterCollection", "MonthClose"`}},
+		"JobOtherType":       {reason: "Unknown types are rejected.", manifest: costJob, changes: []change{{"spec.type", "Everything"}}, want: rejection{"spec.type", `supported values: "ResourceCostCollection", "SubscriptionChargeCollection", "CustomMeterCollection", "MonthClose", "CloudCostCollection"`}},
 		"ShardBounds":        {reason: "The bounds themselves are allowed.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(1), "concurrency": int64(32)}}}},
 		"ShardSizeZero":      {reason: "A shard needs at least one namespace.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"namespacesPerShard": int64(0)}}}, want: rejection{"spec.sharding.namespacesPerShard", "should be greater than or equal to 1"}},
 		"ShardNoConcurrency": {reason: "Concurrency must be positive.", manifest: costJob, changes: []change{{"spec.sharding", map[string]any{"concurrency": int64(0)}}}, want: rejection{"spec.sharding.concurrency", "should be greater than or equal to 1"}},
