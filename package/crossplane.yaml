@@ -25,6 +25,7 @@ metadata:
       | `Subscription` | bills a tenant for an Offering from activation to deactivation |
       | `SubscriptionSet` | one Subscription in each selected namespace |
       | `BillingAccount` | a customer with one statement, discounts, a minimum and credits |
+      | `SharedCost` | a cost of the platform that is divided among its tenants each month |
 
       Offerings and Subscriptions are namespaced, so one composite resource can compose a tenant's workloads and
       Subscriptions.

@@ -100,6 +100,9 @@ data:
     if obj.kind == "CostJob" and (obj.status.lastExecutionStatus == "Failed" or obj.status.lastExecutionStatus == "Error") then
       return {status = "Degraded", message = "the last run failed"}
     end
+    if is("Recovered", "False") then
+      return answer("Degraded", conditions["Recovered"])
+    end
     if is("Covered", "False") then
       -- A set may skip namespaces, and keep Subscriptions that it no longer describes.
       local covered = conditions["Covered"]
@@ -118,6 +121,7 @@ data:
   resource.customizations.health.finops.stakater.com_FinOpsProvider: *health
   resource.customizations.health.finops.stakater.com_BillingAccount: *health
   resource.customizations.health.finops.stakater.com_SubscriptionSet: *health
+  resource.customizations.health.finops.stakater.com_SharedCost: *health
 
   # The example Tenant. Add your own composite resources here.
   resource.customizations.health.platform.example.org_Tenant: *health

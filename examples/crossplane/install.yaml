@@ -192,13 +192,13 @@ rules:
     resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts, subscriptionsets]
+    resources: [billingaccounts, sharedcosts, subscriptionsets]
     verbs: [list, watch, patch] # patch: the finalizer
   - apiGroups: [finops.stakater.com]
     resources: [subscriptionsets] # whether a deleted Subscription is recreated
     verbs: [get]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts/status, subscriptionsets/status]
+    resources: [billingaccounts/status, sharedcosts/status, subscriptionsets/status]
     verbs: [update]
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions] # those of a SubscriptionSet
@@ -347,10 +347,10 @@ rules:
     resources: [subscriptions, subscriptions/status] # release; costs
     verbs: [patch]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts]
+    resources: [billingaccounts, sharedcosts]
     verbs: [list]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts/status] # totals and balances
+    resources: [billingaccounts/status, sharedcosts/status] # totals, balances and pools
     verbs: [patch]
   - apiGroups: [""]
     resources: [events]
@@ -721,6 +721,42 @@ rules:
     verbs: [get, list, watch]
   - apiGroups: [finops.stakater.com]
     resources: [pricebooks/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-sharedcost-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-sharedcost-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-sharedcost-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts/status]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -115,3 +115,29 @@ webhooks:
         expression: "request.operation == 'CREATE' || object.spec != oldObject.spec"
       - name: custom-or-scheduled-rates
         expression: "has(object.spec.customRates) || has(object.spec.scheduled) || request.operation == 'UPDATE' && has(oldObject.spec.scheduled)"
+  # Rejects invalid SharedCosts, and warns of edits and deletions that miss a month or drop a pool. It fails open.
+  - name: vsharedcost-v1alpha1.kb.io
+    admissionReviewVersions: [v1]
+    clientConfig:
+      service:
+        name: finops-operator-webhook-service
+        namespace: finops-operator-system
+        path: /validate-finops-stakater-com-v1alpha1-sharedcost
+        port: 443
+    failurePolicy: Ignore
+    matchPolicy: Equivalent
+    sideEffects: None
+    timeoutSeconds: 2
+    rules:
+      - apiGroups: [finops.stakater.com]
+        apiVersions: [v1alpha1]
+        resources: [sharedcosts]
+        operations: [CREATE, UPDATE, DELETE]
+        scope: Cluster
+    matchConditions:
+      - name: not-being-deleted
+        expression: "request.operation == 'CREATE' || !has(oldObject.metadata.deletionTimestamp)"
+      - name: new-spec-or-decision
+        expression: >-
+          request.operation != 'UPDATE' || object.spec != oldObject.spec ||
+          object.metadata.?annotations[?'finops.stakater.com/applies-from'] != oldObject.metadata.?annotations[?'finops.stakater.com/applies-from']

@@ -146,10 +146,11 @@ func testNamespaceLabel(t *testing.T) {
 	}
 }
 
-// The editor roles are not enough to write an account or a set.
+// The editor roles are not enough to write an account, a SharedCost or a set.
 func testAccountsAndSets(t *testing.T) {
 	for kind, spec := range map[string]string{
 		"BillingAccount":  "spec: {namespaceSelector: {matchLabels: {a: b}}}",
+		"SharedCost":      "spec: {cloudCosts: {}}",
 		"SubscriptionSet": "spec: {namespaceSelector: {}, template: {spec: {offeringRef: {name: a, namespace: b}}}}",
 	} {
 		create := func(user string) error {

@@ -249,9 +249,9 @@ func checkCABundleRotation(t *testing.T, kubectl func(string, ...string) (string
 			t.Fatalf("%v\n%s", err, out)
 		}
 		rotated := bundle("rotate", "patch", configuration, "--patch-file="+dir+"/trust.yaml")
-		if fields := strings.Fields(rotated); len(fields) != 10 || slices.ContainsFunc(fields[:5], func(f string) bool { return f != fields[0] }) ||
-			!slices.Equal(fields[5:], []string{"Fail", "Fail", "Ignore", "Fail", "Ignore"}) {
-			t.Fatalf("want five bundles and five policies, got %q", rotated)
+		if fields := strings.Fields(rotated); len(fields) != 12 || slices.ContainsFunc(fields[:6], func(f string) bool { return f != fields[0] }) ||
+			!slices.Equal(fields[6:], []string{"Fail", "Fail", "Ignore", "Fail", "Ignore", "Ignore"}) {
+			t.Fatalf("want six bundles and six policies, got %q", rotated)
 		}
 		return rotated
 	}

@@ -68,7 +68,7 @@ func TestChartNamespaces(t *testing.T) {
 func TestChartCertificate(t *testing.T) {
 	o := render(t, "--namespace=billing")
 	secret := "Secret/" + o.get(t, deployment, "{..secretName}")
-	for _, i := range []string{"0", "1", "2", "3", "4"} {
+	for _, i := range []string{"0", "1", "2", "3", "4", "5"} {
 		verifyCertificate(t, o, secret, o.get(t, webhooks, "{.webhooks["+i+"].clientConfig.caBundle}"), "finops-operator-webhook-service.billing.svc")
 	}
 }

@@ -25,13 +25,13 @@ rules:
     resources: [costjobs/finalizers] # required by OwnerReferencesPermissionEnforcement
     verbs: [update]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts, subscriptionsets]
+    resources: [billingaccounts, sharedcosts, subscriptionsets]
     verbs: [list, watch, patch] # patch: the finalizer
   - apiGroups: [finops.stakater.com]
     resources: [subscriptionsets] # whether a deleted Subscription is recreated
     verbs: [get]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts/status, subscriptionsets/status]
+    resources: [billingaccounts/status, sharedcosts/status, subscriptionsets/status]
     verbs: [update]
   - apiGroups: [finops.stakater.com]
     resources: [subscriptions] # those of a SubscriptionSet

@@ -34,10 +34,10 @@ rules:
     resources: [subscriptions, subscriptions/status] # release; costs
     verbs: [patch]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts]
+    resources: [billingaccounts, sharedcosts]
     verbs: [list]
   - apiGroups: [finops.stakater.com]
-    resources: [billingaccounts/status] # totals and balances
+    resources: [billingaccounts/status, sharedcosts/status] # totals, balances and pools
     verbs: [patch]
   - apiGroups: [""]
     resources: [events]

@@ -218,6 +218,42 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: finops-operator-sharedcost-admin-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts]
+    verbs: ["*"]
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-sharedcost-editor-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts]
+    verbs: [create, delete, get, list, patch, update, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-sharedcost-viewer-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts]
+    verbs: [get, list, watch]
+  - apiGroups: [finops.stakater.com]
+    resources: [sharedcosts/status]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: finops-operator-subscription-admin-role
 rules:
   - apiGroups: [finops.stakater.com]

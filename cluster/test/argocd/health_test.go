@@ -172,6 +172,7 @@ func TestEveryReason(t *testing.T) {
 		"FinOpsProvider": {"Degraded": {"NoValidProviderOption", "OpenCostResourceNotFound", "SyncFailed"}},
 		"CostJob":        {"Degraded": {"NotScheduled"}},
 		"BillingAccount": {"Degraded": {"InvalidSpec", "CreditBelowDrawn", "RestoreUnconfirmed"}},
+		"SharedCost":     {"Degraded": {"InvalidSpec"}, "Progressing": {"CustomMeterNotFound"}},
 		"Tenant":         {"Progressing": {"Creating"}},
 
 		"SubscriptionSet": {"Degraded": {"InvalidSpec"}, "Progressing": {"OfferingNotFound", "OfferingNotReady"}},
@@ -223,6 +224,7 @@ func TestCornerCases(t *testing.T) {
 		"SetKeeps":        {reason: "Without prune, this is intended.", object: set("SubscriptionsDiffer", "NotSelected"), want: "Healthy"},
 		"SetBillsTwice":   {reason: "A wrong bill needs attention.", object: set("SubscriptionsDiffer", "MeteredTwice"), want: "Degraded"},
 		"AccountConflict": {reason: "It blocks the close.", object: object("BillingAccount", ready, synced, [3]string{"NamespaceConflict", "True", "SelectedByOtherAccount"}), want: "Degraded"},
+		"NoRecipients":    {reason: "The pool is not billed.", object: object("SharedCost", ready, synced, [3]string{"Recovered", "False", "NoRecipients"}), want: "Degraded"},
 		"Deactivated":     {reason: "A deactivated Subscription is not progressing.", object: object("Subscription", [3]string{"Ready", "False", "ValidationSucceeded"}, synced, [3]string{"Active", "False", "ParentDeactivated"}), want: "Suspended"},
 	}
 	for name, tc := range cases {

@@ -36,3 +36,18 @@ func TestSharedContracts(t *testing.T) {
 		wantCheck(t, c.sharedContracts(t.Context()), want)
 	}
 }
+
+func TestSharedCosts(t *testing.T) {
+	const ready = "{type: Ready, status: 'True'}"
+	for fields, want := range map[string]string{
+		"spec: {currency: EUR}, status: {conditions: [" + ready + "]}":                                   "ok: no SharedCost has a fault",
+		"spec: {currency: USD}, status: {conditions: [" + ready + "]}":                                   "warn: staff: PoolCurrency: spec.currency is USD, but the active PriceBook is in EUR; the shares are billed in USD, without conversion",
+		"status: {conditions: [" + ready + ", {type: Recovered, status: 'False', message: not billed}]}": "fail: staff: not billed",
+		"spec: {}": "fail: staff: not reconciled",
+	} {
+		c := checker{Installation: Installation{Now: billingtest.At("2027-01"), Cluster: clusterWith(t, `
+			PriceBook system/prices {spec: {currency: EUR}, status: {active: true}}
+			SharedCost staff {`+fields+`}`)}}
+		wantCheck(t, c.sharedCosts(t.Context()), want)
+	}
+}

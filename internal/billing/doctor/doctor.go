@@ -93,6 +93,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"isolation", "crds", c.isolation},
 		{"selectors", "crds", c.selectors},
 		{"currencies", "crds", c.currencies},
+		{"sharedcosts", "crds", c.sharedCosts},
 		{"shared-contracts", "schema", c.sharedContracts},
 		{"false-resets", "schema", c.falseResets},
 		{"held-usage", "schema", c.heldUsage},

@@ -189,6 +189,8 @@ func (c *checker) billingFault(s *v1alpha1.Subscription, offering *v1alpha1.Offe
 		return "the built-in meters of Offering " + s.Spec.OfferingRef.String() + " need OpenCost"
 	case lacks(warning.ReasonNoUsageSources):
 		return "the Offering has meters, but there are no usageSources"
+	case lacks(warning.ReasonNoWholeNamespace):
+		return "the Offering has cloudCosts, but usageSources selects no whole namespace"
 	case lacks(warning.ReasonNoQuantity), lacks(warning.ReasonQuantityIgnored):
 		return "quantities do not match the Offering's declared meters"
 	case meta.IsStatusConditionTrue(s.Status.Conditions, v1alpha1.TypeUsageUnmatched), slices.ContainsFunc(objects.SubscriptionWarnings(s), invalid):

@@ -27,6 +27,7 @@ func RemoveFinalizers(ctx context.Context, c client.Client, out io.Writer) error
 		removeFromKind(ctx, c, "Offering", v1alpha1.OfferingFinalizer, out),
 		removeFromKind(ctx, c, "CustomMeter", v1alpha1.CustomMeterFinalizer, out),
 		removeFromKind(ctx, c, "BillingAccount", v1alpha1.BillingAccountFinalizer, out),
+		removeFromKind(ctx, c, "SharedCost", v1alpha1.SharedCostFinalizer, out),
 		removeFromKind(ctx, c, "SubscriptionSet", v1alpha1.SubscriptionSetFinalizer, out),
 	)
 }

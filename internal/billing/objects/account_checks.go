@@ -5,7 +5,6 @@ import (
 	"math"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
 	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
@@ -16,10 +15,8 @@ func ValidateAccount(a *v1alpha1.BillingAccount) error {
 	if err := validateNamespaceSelector(&a.Spec.NamespaceSelector); err != nil {
 		return err
 	}
-	if value, set := a.Annotations[v1alpha1.AnnotationAppliesFrom]; set {
-		if _, valid := contract.ParseAppliesFrom(value); !valid {
-			return fmt.Errorf("metadata.annotations[%s]: must be a month such as %q, or %q for a further edit", v1alpha1.AnnotationAppliesFrom, "2027-01", "2027-01/2")
-		}
+	if err := validateAppliesFrom(a.Annotations); err != nil {
+		return err
 	}
 	limit := decimal.FromMicros(math.MaxInt64)
 	sums := map[v1alpha1.Currency]decimal.Decimal{}

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -22,4 +23,12 @@ func StoredAccount(a *v1alpha1.BillingAccount, clockOffset time.Duration) (postg
 // NextVersion returns the version that storing an account at a time would record.
 func NextVersion(account postgres.ClusterObject, now time.Time) (contract.Version, error) {
 	return store.AccountVersion(postgres.ObjectVersion{ClusterObject: account, ValidFrom: now})
+}
+
+func validateAppliesFrom(annotations map[string]string) error {
+	value, set := annotations[v1alpha1.AnnotationAppliesFrom]
+	if _, valid := contract.ParseAppliesFrom(value); set && !valid {
+		return fmt.Errorf("metadata.annotations[%s]: must be a month such as %q, or %q for a further edit", v1alpha1.AnnotationAppliesFrom, "2027-01", "2027-01/2")
+	}
+	return nil
 }

@@ -16,6 +16,13 @@ import (
 
 // SelectorWarnings warns of each label of a namespace selector that tenants can set.
 func SelectorWarnings(s *metav1.LabelSelector) []warning.Warning {
+	return selectorWarnings("spec.namespaceSelector", s)
+}
+
+func selectorWarnings(field string, s *metav1.LabelSelector) []warning.Warning {
+	if s == nil {
+		return nil
+	}
 	keys := slices.Collect(maps.Keys(s.MatchLabels))
 	for _, e := range s.MatchExpressions {
 		keys = append(keys, e.Key)
@@ -23,7 +30,7 @@ func SelectorWarnings(s *metav1.LabelSelector) []warning.Warning {
 	slices.Sort(keys)
 	var found []warning.Warning
 	for _, key := range slices.Compact(keys) {
-		found = append(found, warning.SelectorLabel(key)...)
+		found = append(found, warning.SelectorLabel(field, key)...)
 	}
 	return found
 }
@@ -76,7 +83,7 @@ func (c Currencies) Billed(subscriptions []v1alpha1.Subscription) []string {
 		if p.SubscriptionFee != nil {
 			billed[cmp.Or(p.SubscriptionFee.Currency, c.active)] = true
 		}
-		if len(p.CustomMeters) > 0 || slices.ContainsFunc(p.ResourcePricing, measuresUsage) {
+		if len(p.CustomMeters) > 0 || p.CloudCosts != nil || slices.ContainsFunc(p.ResourcePricing, measuresUsage) {
 			billed[c.active] = true
 		}
 	}

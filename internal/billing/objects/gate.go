@@ -115,6 +115,7 @@ func GateOffering(o *v1alpha1.Offering) gate.Read[gate.Offering] {
 		Ready:             o.Status.Ready == "True",
 		AllowedNamespaces: AllowedNamespaces(o),
 		Metered:           len(o.Spec.Pricing.ResourcePricing) > 0 || len(UsageMeters(o)) > 0,
+		CloudCosts:        o.Spec.Pricing.CloudCosts != nil,
 		SpecJSON:          string(text),
 		Terms:             GateTerms(o.Spec),
 	})

@@ -28,7 +28,12 @@ func Selects(s *metav1.LabelSelector) func(map[string]string) bool {
 }
 
 func validateNamespaceSelector(s *metav1.LabelSelector) error {
-	errs := metavalidation.ValidateLabelSelector(s, metavalidation.LabelSelectorValidationOptions{}, field.NewPath("spec", "namespaceSelector"))
+	return validateSelector("namespaceSelector", s)
+}
+
+// validateSelector checks the selector in a field of the spec. Nil is valid.
+func validateSelector(name string, s *metav1.LabelSelector) error {
+	errs := metavalidation.ValidateLabelSelector(s, metavalidation.LabelSelectorValidationOptions{}, field.NewPath("spec", name))
 	return withExample(errs, "{matchLabels: {finops.stakater.com/account: acme}} or {matchExpressions: [{key: finops.stakater.com/tier, operator: In, values: [gold]}]}")
 }
 

@@ -28,7 +28,7 @@ func SubscriptionWarnings(s *v1alpha1.Subscription) []warning.Warning {
 
 // MeterWarnings returns the warnings that depend on the Subscription's Offering.
 func MeterWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warning {
-	found := warning.NoSources(warningSources(s.Spec), UsageMeters(o))
+	found := append(warning.NoSources(warningSources(s.Spec), UsageMeters(o)), CloudCostWarnings(s, o)...)
 	if o.Status.ResolvedPricing == nil {
 		return found // The types of its custom meters are not known yet.
 	}
@@ -37,6 +37,14 @@ func MeterWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.War
 		given[i] = string(q.Meter)
 	}
 	return append(found, warning.Quantities(given, publishedMeters(o, true))...)
+}
+
+// CloudCostWarnings warns if the Subscription can get none of the cloud costs that its Offering bills.
+func CloudCostWarnings(s *v1alpha1.Subscription, o *v1alpha1.Offering) []warning.Warning {
+	if o.Spec.Pricing.CloudCosts == nil {
+		return nil
+	}
+	return warning.NoWholeNamespace(warningSources(s.Spec))
 }
 
 // EndWarnings warns if the Subscription pays the Offering's fee beyond its end date.

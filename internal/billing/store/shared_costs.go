@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -31,4 +33,17 @@ func SharedCostVersion(row postgres.ObjectVersion) (contract.SharedCost, error) 
 		return c, fmt.Errorf("cannot read SharedCost %s: %w", row.Name, err)
 	}
 	return c, nil
+}
+
+// SharedCostStanding returns what a write to the SharedCost with a name is checked against.
+func (s *Snapshot) SharedCostStanding(ctx context.Context, name string, now time.Time) (standing contract.SharedCostStanding, _ error) {
+	all, err := s.SharedCosts(ctx)
+	if err != nil {
+		return standing, err
+	}
+	if i := slices.IndexFunc(all, func(h contract.SharedCostHistory) bool { return h[0].Name == name }); i >= 0 {
+		standing.History = all[i]
+	}
+	standing.Ended, err = s.EndedMonths(ctx, now)
+	return standing, err
 }

@@ -14,7 +14,7 @@ import (
 // Standing returns what an edit of the account with a uid is checked against. An empty uid is
 // that of a new account.
 func (s *Snapshot) Standing(ctx context.Context, uid string, now time.Time) (standing contract.Standing, err error) {
-	if standing.Ended, err = s.endedMonths(ctx, now); err != nil {
+	if standing.Ended, err = s.EndedMonths(ctx, now); err != nil {
 		return standing, err
 	}
 	if uid == "" {
@@ -32,9 +32,9 @@ func (s *Snapshot) Standing(ctx context.Context, uid string, now time.Time) (sta
 	return standing, err
 }
 
-// endedMonths returns the months that are over and not closed. In a cluster that has closed
+// EndedMonths returns the months that are over and not closed. In a cluster that has closed
 // none, it returns only the last, and only if a Subscription was activated by its end.
-func (s *Snapshot) endedMonths(ctx context.Context, now time.Time) (ended []bill.Month, _ error) {
+func (s *Snapshot) EndedMonths(ctx context.Context, now time.Time) (ended []bill.Month, _ error) {
 	closes, err := s.Closes(ctx)
 	if err != nil {
 		return nil, err

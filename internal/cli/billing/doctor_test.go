@@ -48,9 +48,9 @@ func TestDoctor(t *testing.T) {
 	}
 
 	expect("crds=ok webhooks=skipped pricebook=skipped costjobs=skipped custommeters=skipped api=skipped parked=skipped stuck-deletions=skipped cannot-bill=skipped "+
-		"isolation=skipped selectors=skipped currencies=skipped shared-contracts=skipped false-resets=skipped held-usage=skipped "+
+		"isolation=skipped selectors=skipped currencies=skipped sharedcosts=skipped shared-contracts=skipped false-resets=skipped held-usage=skipped "+
 		"schema=skipped missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped", "--as=unprivileged")
-	expect("webhooks=warn pricebook=fail costjobs=fail custommeters=ok parked=ok stuck-deletions=ok cannot-bill=ok isolation=ok selectors=ok currencies=ok")
+	expect("webhooks=warn pricebook=fail costjobs=fail custommeters=ok parked=ok stuck-deletions=ok cannot-bill=ok isolation=ok selectors=ok currencies=ok sharedcosts=ok")
 
 	createNamespaces(t, c, "a")
 	createObject(t, c, "PriceBook", "a/prices", euroPrices, "active: true, ready: 'True'")

@@ -39,7 +39,7 @@ var (
 		configuration: "finops-operator-validating-webhook-configuration",
 		webhooks: []string{
 			"voffering-v1alpha1.kb.io", "vsubscription-v1alpha1.kb.io", "warnings.finops.stakater.com",
-			"vcustommeter-v1alpha1.kb.io", "vpricebook-v1alpha1.kb.io",
+			"vcustommeter-v1alpha1.kb.io", "vpricebook-v1alpha1.kb.io", "vsharedcost-v1alpha1.kb.io",
 		},
 	}
 	// The billing API has no webhooks. Its configuration is the APIService.

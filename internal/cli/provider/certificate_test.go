@@ -43,8 +43,8 @@ func runCertificate(t *testing.T, args ...string) (corev1.Secret, admissionv1.Va
 			t.Errorf("mode of %s = %v, %v, want 0600", name, info.Mode(), err)
 		}
 	}
-	if len(configuration.Webhooks) != 5 {
-		t.Fatalf("want 5 webhooks, got %d", len(configuration.Webhooks))
+	if len(configuration.Webhooks) != 6 {
+		t.Fatalf("want 6 webhooks, got %d", len(configuration.Webhooks))
 	}
 	return secret, configuration
 }

@@ -160,7 +160,8 @@ func runController(ctx context.Context, f *flags, getenv func(string) string) er
 	}
 	var openWebhooks func() error
 	if webhooks != nil {
-		if openWebhooks, err = billingwebhook.SetupClosed(mgr, billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: now, Accounts: m}); err != nil {
+		admission := billingwebhook.Settings{DetectParentCycles: f.detectParentCycles, Guard: f.guard(), Clock: now, ClockOffset: f.clockOffset, Accounts: m, SharedCosts: m}
+		if openWebhooks, err = billingwebhook.SetupClosed(mgr, admission); err != nil {
 			return err
 		}
 	}

@@ -52,6 +52,15 @@ func (t VersionTable) Store(ctx context.Context, db DB, clusterID string, at tim
 	}))
 }
 
+// Append adds a version that is not deleted, whatever the newest one is.
+func (t VersionTable) Append(ctx context.Context, db DB, clusterID string, at time.Time, o ClusterObject) error {
+	const sql = `INSERT INTO version_table (cluster_id, uid, name, generation, spec, created_at, valid_from)
+		VALUES (@cluster_id, @uid::text::uuid, @name, @generation, @spec::jsonb, @created_at, @valid_from)`
+	return exec(ctx, db, t.query("append a version to", sql, pgx.StrictNamedArgs{
+		"cluster_id": clusterID, "uid": o.UID, "name": o.Name, "generation": o.Generation, "created_at": o.CreatedAt, "spec": o.Spec, "valid_from": at,
+	}))
+}
+
 // MarkDeleted records that an object is gone. An earlier time is kept.
 func (t VersionTable) MarkDeleted(ctx context.Context, db DB, clusterID string, at time.Time, uid string) error {
 	return exec(ctx, db, t.query("record a deletion in", sqlFile("mark_object_deleted"), pgx.StrictNamedArgs{"cluster_id": clusterID, "uid": uid, "deleted_at": at}))

@@ -19,6 +19,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/controller/billing/opencost"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/pricebook"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/restore"
+	"github.com/provider-finops/provider-finops/internal/controller/billing/sharedcost"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/subscription"
 	"github.com/provider-finops/provider-finops/internal/controller/billing/subscriptionset"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
@@ -145,6 +146,11 @@ func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterS
 				v1alpha1.SubscriptionSetGroupVersionKind, v1alpha1.OfferingGroupVersionKind, v1alpha1.SubscriptionGroupVersionKind,
 			},
 			setup:    named(subscriptionset.Name, func() error { return subscriptionset.Setup(mgr, o, s.Mirror, s.ClockOffset) }),
+			optional: true,
+		},
+		{
+			kinds:    []schema.GroupVersionKind{v1alpha1.SharedCostGroupVersionKind, v1alpha1.CustomMeterGroupVersionKind},
+			setup:    named(sharedcost.Name, func() error { return sharedcost.Setup(mgr, o, s.Mirror, s.ClockOffset) }),
 			optional: true,
 		},
 	}

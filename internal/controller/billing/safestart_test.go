@@ -34,7 +34,7 @@ func TestControllerGroups(t *testing.T) {
 		"PriceBook":      {reason: "Its own controller and Offering pricing need it.", absent: "PriceBook", want: len(all) - 2},
 		"CostJob":        {reason: "Its own controller, CustomMeters and Subscription release need it.", absent: "CostJob", want: len(all) - 3},
 		"Offering":       {reason: "Its own group, CustomMeters and sets need it.", absent: "Offering", want: len(all) - 3},
-		"CustomMeter":    {reason: "Its own controller and accounts need it.", absent: "CustomMeter", want: len(all) - 2},
+		"CustomMeter":    {reason: "Its own controller, accounts and SharedCosts need it.", absent: "CustomMeter", want: len(all) - 3},
 		"Subscription":   {reason: "Its own group and sets need it.", absent: "Subscription", want: len(all) - 2},
 		"Nothing":        {reason: "All groups start if all kinds are served.", want: len(all)},
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/monthclose"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
-	"github.com/provider-finops/provider-finops/internal/core/billing/warning"
 )
 
 // meterLookupTimeout is well below the webhook's timeout, after which the API server would admit
@@ -66,15 +65,15 @@ func checkAccount(ctx context.Context, live client.Reader, req admission.Request
 
 	ctx, cancel := context.WithTimeout(ctx, meterLookupTimeout)
 	defer cancel()
+	return allowWith(objects.AccountWarnings(a, meterExists(ctx, live)))
+}
+
+// meterExists returns a predicate that lists the CustomMeters on first use. If that fails, all exist.
+func meterExists(ctx context.Context, live client.Reader) func(name string) bool {
 	meters := &metav1.PartialObjectMetadataList{}
 	meters.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("CustomMeterList"))
 	list := sync.OnceValue(func() error { return live.List(ctx, meters) })
-	found := objects.AccountWarnings(a, func(name string) bool {
+	return func(name string) bool {
 		return list() != nil || slices.ContainsFunc(meters.Items, func(m metav1.PartialObjectMetadata) bool { return m.Name == name })
-	})
-	response := admission.Allowed("")
-	for _, w := range warning.Limit(found) {
-		response.Warnings = append(response.Warnings, w.String())
 	}
-	return response
 }

@@ -22,9 +22,10 @@ const (
 	maxOverlapCandidates = 200
 )
 
-// warnOverlaps adds a warning to an admitted Subscription for each new usage source whose
-// workloads another Subscription, of any family, already pays for. A failed read adds none.
-func warnOverlaps(cache client.Reader, next admission.Handler) admission.Handler {
+// warnSources adds a warning to an admitted Subscription for each new usage source whose
+// workloads another Subscription, of any family, already pays for, and one if the sources miss
+// the cloud costs of its Offering. A failed read adds none.
+func warnSources(cache client.Reader, next admission.Handler) admission.Handler {
 	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
 		response := next.Handle(ctx, req)
 		if !response.Allowed || req.Resource.Resource != "subscriptions" || req.SubResource != "" {
@@ -33,7 +34,9 @@ func warnOverlaps(cache client.Reader, next admission.Handler) admission.Handler
 		ctx, cancel := context.WithTimeout(ctx, overlapTimeout)
 		defer cancel()
 		found := inspect(req, func(before, after *v1alpha1.Subscription) []warning.Warning {
-			return overlaps(ctx, cache, before, after)
+			o := &v1alpha1.Offering{}
+			_ = cache.Get(ctx, client.ObjectKey{Namespace: after.Spec.OfferingRef.Namespace, Name: after.Spec.OfferingRef.Name}, o) // A missing one has no cloud costs.
+			return append(overlaps(ctx, cache, before, after), objects.CloudCostWarnings(after, o)...)
 		})
 		for _, w := range warning.Limit(found) {
 			response.Warnings = append(response.Warnings, w.String())

@@ -24,6 +24,10 @@ func admitWithWarnings(_ context.Context, req admission.Request) admission.Respo
 	case "pricebooks":
 		found = inspect(req, priceBookWarnings)
 	}
+	return allowWith(found)
+}
+
+func allowWith(found []warning.Warning) admission.Response {
 	response := admission.Allowed("")
 	for _, w := range warning.Limit(found) {
 		response.Warnings = append(response.Warnings, w.String())

@@ -8,7 +8,7 @@
 // Only the creation of Offerings, Subscriptions and CustomMeters and the deletion of
 // Offerings and CustomMeters depend on the webhooks, and a failed read rejects them.
 // Updates, status writes and finalizer removal must work during an outage, so the
-// webhooks for warnings and for PriceBooks fail open. The only edit of a Subscription
+// webhooks for warnings, PriceBooks and SharedCosts fail open. The only edit of a Subscription
 // that they reject is an end date in the past.
 // The one for warnings also rejects invalid BillingAccounts, SubscriptionSets and CostJobs.
 package billing
@@ -17,6 +17,7 @@ import (
 	"context"
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	"github.com/crossplane/crossplane-runtime/v2/pkg/errors"
 	"k8s.io/utils/clock"
@@ -33,6 +34,7 @@ const (
 	SubscriptionPath = "/validate-finops-stakater-com-v1alpha1-subscription"
 	CustomMeterPath  = "/validate-finops-stakater-com-v1alpha1-custommeter"
 	PriceBookPath    = "/validate-finops-stakater-com-v1alpha1-pricebook"
+	SharedCostPath   = "/validate-finops-stakater-com-v1alpha1-sharedcost"
 	WarningsPath     = "/warn-finops-stakater-com-v1alpha1"
 )
 
@@ -49,6 +51,12 @@ type Settings struct {
 
 	// Accounts is the database. Nil leaves the checks that need it to the controller.
 	Accounts Accounts
+
+	// SharedCosts is the database too. Nil omits the warnings about months.
+	SharedCosts SharedCosts
+
+	// ClockOffset is the difference between the billing clock and the API server's.
+	ClockOffset time.Duration
 }
 
 // Setup registers the webhooks and their readiness checks. The Offering and
@@ -79,11 +87,13 @@ func SetupClosed(mgr ctrl.Manager, s Settings) (open func() error, err error) {
 	contracts := contractWarnings{live: mgr.GetAPIReader(), clock: s.Clock}
 	server := mgr.GetWebhookServer()
 	server.Register(OfferingPath, &admission.Webhook{Handler: d.wrap(offerings.handler())})
-	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(dates.wrap(warnOverlaps(mgr.GetClient(), subscriptions.handler())))})
+	server.Register(SubscriptionPath, &admission.Webhook{Handler: d.wrap(dates.wrap(warnSources(mgr.GetClient(), subscriptions.handler())))})
 	server.Register(CustomMeterPath, &admission.Webhook{Handler: d.wrap((&customMeters{cache: mgr.GetClient(), live: mgr.GetAPIReader()}).handler())})
 	// A recovered panic would reject the request, whereas a failed call is ignored.
 	server.Register(PriceBookPath, &admission.Webhook{Handler: &priceBooks{live: mgr.GetAPIReader(), clock: s.Clock}, RecoverPanic: new(bool)})
-	checks := checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnOverlaps(mgr.GetClient(), warnings), warnings)))
+	shared := &sharedCosts{live: mgr.GetAPIReader(), records: s.SharedCosts, clockOffset: s.ClockOffset}
+	server.Register(SharedCostPath, &admission.Webhook{Handler: shared, RecoverPanic: new(bool)})
+	checks := checkAccountsAndSets(mgr.GetAPIReader(), dates.wrap(d.onceSynced(warnSources(mgr.GetClient(), warnings), warnings)))
 	server.Register(WarningsPath, &admission.Webhook{Handler: contracts.wrap(checkAccountEdits(s.Accounts, checks)), RecoverPanic: new(bool)})
 	for name, ready := range map[string]func(*http.Request) error{"webhooks": server.StartedChecker(), "webhook-caches": d.check} {
 		if err := mgr.AddReadyzCheck(name, ready); err != nil {

@@ -150,7 +150,7 @@ func TestShippedConfiguration(t *testing.T) {
 	got := make([]webhookRule, 0, len(hook.Webhooks))
 	for _, h := range hook.Webhooks {
 		policy := admissionregistrationv1.Fail
-		if path := *h.ClientConfig.Service.Path; path == billingwebhook.WarningsPath || path == billingwebhook.PriceBookPath {
+		if path := *h.ClientConfig.Service.Path; path == billingwebhook.WarningsPath || path == billingwebhook.PriceBookPath || path == billingwebhook.SharedCostPath {
 			policy = admissionregistrationv1.Ignore
 		}
 		if *h.FailurePolicy != policy || *h.SideEffects != admissionregistrationv1.SideEffectClassNone || !slices.Equal(h.AdmissionReviewVersions, []string{"v1"}) {
@@ -171,6 +171,7 @@ func TestShippedConfiguration(t *testing.T) {
 		{"warnings.finops.stakater.com", billingwebhook.WarningsPath, service, []string{"billingaccounts", "costjobs", "pricebooks", "subscriptions", "subscriptionsets"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
 		{"vcustommeter-v1alpha1.kb.io", billingwebhook.CustomMeterPath, service, []string{"custommeters"}, []admissionregistrationv1.OperationType{"CREATE", "DELETE"}},
 		{"vpricebook-v1alpha1.kb.io", billingwebhook.PriceBookPath, service, []string{"pricebooks"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE"}},
+		{"vsharedcost-v1alpha1.kb.io", billingwebhook.SharedCostPath, service, []string{"sharedcosts"}, []admissionregistrationv1.OperationType{"CREATE", "UPDATE", "DELETE"}},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

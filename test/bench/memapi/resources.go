@@ -10,6 +10,7 @@ var ProviderResources = []Resource{
 	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "custommeters", Kind: "CustomMeter", ClusterScoped: true},
 	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "billingaccounts", Kind: "BillingAccount", ClusterScoped: true},
 	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "subscriptionsets", Kind: "SubscriptionSet", ClusterScoped: true},
+	{Group: "finops.stakater.com", Version: "v1alpha1", Plural: "sharedcosts", Kind: "SharedCost", ClusterScoped: true},
 	{Version: "v1", Plural: "namespaces", Kind: "Namespace", ClusterScoped: true},
 	{Version: "v1", Plural: "configmaps", Kind: "ConfigMap"},
 	{Version: "v1", Plural: "secrets", Kind: "Secret"},

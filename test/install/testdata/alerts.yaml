@@ -237,6 +237,18 @@ tests:
           - {labels: '{alertname="FinOpsChargesParked"}', value: 1}
           - {labels: '{alertname="FinOpsSubscriptionsMissing"}', value: 1}
           - {labels: '{alertname="FinOpsReleaseBlocked"}', value: 1}
+  - name: a shared cost has no recipients, and another waits briefly for its meter
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_shared_cost_problems{shared_cost="a",reason="NoRecipients"}', values: 1x12}
+      - {series: 'finops_shared_cost_problems{shared_cost="b",reason="CustomMeterNotFound"}', values: 1 1 stale}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="FinOpsSharedCostNotBilled"}', value: 1}
   - name: usage is doubtful or unbilled
     interval: 5m
     input_series:

@@ -120,6 +120,12 @@ Budget alerts look back 15 minutes, so that a restart does not resolve and repea
   labels: {severity: info}
   annotations:
     summary: A missing Subscription was ended and charged from its database record.
+- alert: FinOpsSharedCostNotBilled
+  expr: max by (shared_cost, reason) (finops_shared_cost_problems) > 0
+  for: 15m
+  labels: {severity: warning}
+  annotations:
+    summary: A SharedCost is invalid, has no recipients or has disappeared. Correct it before the month is closed.
 {{- $account := "account, currency" }}
 {{- $subscription := "account, subscription_namespace, subscription, currency" }}
 - alert: FinOpsBudgetThresholdReached

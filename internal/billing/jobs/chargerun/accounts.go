@@ -3,8 +3,6 @@ package chargerun
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,11 +11,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
@@ -49,26 +44,15 @@ func (p publisher) publishAccounts(ctx context.Context) error {
 	if len(summaries) == 0 {
 		return nil
 	}
-	for range maxApplyAttempts {
-		err = p.applyAccounts(ctx, month, summaries)
-		if !apierrors.IsConflict(err) {
-			break
-		}
-	}
-	if err != nil {
+	if err := retryConflicts(func() error { return p.applyAccounts(ctx, month, summaries) }); err != nil {
 		return fmt.Errorf("cannot publish the totals of the BillingAccounts: %w", err)
 	}
 	return nil
 }
 
 func (p publisher) applyAccounts(ctx context.Context, month bill.Month, summaries map[string]*report.AccountSummary) error {
-	listCtx, cancel := context.WithTimeout(ctx, p.timeout)
-	defer cancel()
 	var accounts v1alpha1.BillingAccountList
-	if err := p.client.List(listCtx, &accounts); err != nil {
-		if meta.IsNoMatchError(err) {
-			return nil // The records can outlive the CRD.
-		}
+	if err := p.listIfServed(ctx, &accounts); err != nil {
 		return err
 	}
 	var group errgroup.Group
@@ -80,36 +64,12 @@ func (p publisher) applyAccounts(ctx context.Context, month bill.Month, summarie
 			continue
 		}
 		if status, events := accountStatus(a, summary, month, p.db.now); !equality.Semantic.DeepEqual(status, collectorFields(a.Status)) {
-			group.Go(func() error { return p.applyAccount(ctx, a, status, events) })
+			group.Go(func() error {
+				return p.applyClusterStatus(ctx, v1alpha1.BillingAccountGroupVersionKind, a, status, events)
+			})
 		}
 	}
 	return group.Wait()
-}
-
-// applyAccount emits the events only after the status records them, so that none is repeated.
-func (p publisher) applyAccount(ctx context.Context, a *v1alpha1.BillingAccount, status v1alpha1.BillingAccountStatus, events []execution.Event) error {
-	ctx, cancel := context.WithTimeout(ctx, p.timeout)
-	defer cancel()
-	object := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: a.Name, ResourceVersion: a.ResourceVersion}}
-	object.SetGroupVersionKind(v1alpha1.BillingAccountGroupVersionKind)
-	body, err := json.Marshal(struct {
-		*metav1.PartialObjectMetadata
-
-		Status v1alpha1.BillingAccountStatus `json:"status"`
-	}{object, status})
-	if err != nil {
-		return err
-	}
-	err = p.client.Status().Patch(ctx, object, client.RawPatch(types.ApplyPatchType, body), client.FieldOwner(FieldManager), client.ForceOwnership)
-	if err != nil {
-		return client.IgnoreNotFound(err)
-	}
-	for _, e := range events {
-		// Use kube-system: the event contains an amount, and tenants may be able to read the
-		// default namespace.
-		err = errors.Join(err, p.reporter.events.CreateIn(ctx, metav1.NamespaceSystem, execution.Reference("BillingAccount", types.NamespacedName{Name: a.Name}, a.UID), e))
-	}
-	return err
 }
 
 // collectorFields returns the part of a status that the charge run owns.
@@ -155,11 +115,7 @@ func accountStatus(a *v1alpha1.BillingAccount, s *report.AccountSummary, month b
 }
 
 func accountTotal(month bill.Month, sums bill.Sums, provisional bool) *v1alpha1.AccountTotal {
-	total := &v1alpha1.AccountTotal{Period: month.String(), Total: map[string]string{}, Provisional: provisional}
-	for currency, amount := range sums {
-		total.Total[currency] = amount.Decimal()
-	}
-	return total
+	return &v1alpha1.AccountTotal{Period: month.String(), Total: decimalSums(sums), Provisional: provisional}
 }
 
 // compareToBudget compares the sum in the budget's currency with a percentage of the budget.

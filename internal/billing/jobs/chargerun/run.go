@@ -143,6 +143,9 @@ func (r run) runSteps(ctx context.Context, db database, runHour time.Time) (resu
 		if p.inUse.Accounts {
 			err = errors.Join(err, pub.publishAccounts(ctx))
 		}
+		if p.inUse.SharedCosts {
+			err = errors.Join(err, pub.publishSharedCosts(ctx))
+		}
 	}
 
 	err = errors.Join(err, sumsErr, lastMonthErr, budgetsErr, res.report(ctx, log))

@@ -34,20 +34,25 @@ func (m *Mirror) OpenMembers(ctx context.Context, key ref.Key) []sets.OpenMember
 // AccountStanding returns the result of [store.Snapshot.Standing], and the time on the billing
 // clock. It does not load the cache, so a replica that is not the leader can call it.
 func (m *Mirror) AccountStanding(ctx context.Context, uid string) (standing contract.Standing, now time.Time, _ error) {
-	if m == nil {
-		return standing, now, nil
-	}
-	now = m.clock.Now()
-	pool, err := m.source.Pool()
-	if err != nil {
-		return standing, now, err
-	}
-	db := store.Store{Pool: pool, ClusterID: m.clusterID}
-	err = db.Read(ctx, store.Scope{}, func(s *store.Snapshot) (err error) {
+	now, err := m.read(ctx, func(s *store.Snapshot, now time.Time) (err error) {
 		standing, err = s.Standing(ctx, uid, now)
 		return err
 	})
 	return standing, now, err
+}
+
+// read calls f with a Snapshot of the cluster and the time on the billing clock, which it returns.
+func (m *Mirror) read(ctx context.Context, f func(*store.Snapshot, time.Time) error) (time.Time, error) {
+	if m == nil {
+		return time.Time{}, nil
+	}
+	now := m.clock.Now()
+	pool, err := m.source.Pool()
+	if err != nil {
+		return now, err
+	}
+	db := store.Store{Pool: pool, ClusterID: m.clusterID}
+	return now, db.Read(ctx, store.Scope{}, func(s *store.Snapshot) error { return f(s, now) })
 }
 
 // AccountsNamed runs [postgres.AccountsNamed].

@@ -123,7 +123,7 @@ func (e *external) recordTermsEvents(before, after *v1alpha1.Subscription, in ga
 		return
 	}
 	switch sources := len(after.Spec.UsageSources) > 0; {
-	case sources && !offering.Metered:
+	case sources && !offering.Metered && !offering.CloudCosts:
 		e.record.Event(after, noUsageBilled("usageSources are given, but the offering has no resourcePricing or measured customMeters: no usage is billed"))
 	case !sources && offering.Metered:
 		e.record.Event(after, noUsageBilled("the offering has resourcePricing or measured customMeters, but no usageSources are given: no usage is billed"))

@@ -185,6 +185,9 @@ type Offering struct {
 	// Metered is true if the Offering charges for usage.
 	Metered bool
 
+	// CloudCosts is true if the Offering bills the cloud costs of the usage sources.
+	CloudCosts bool
+
 	// SpecJSON is the Offering's serialized spec. It is equal for equal specs.
 	SpecJSON string
 

@@ -10,13 +10,13 @@ const (
 
 const useReservedLabel = "select by a label that only the platform can set, such as finops.stakater.com/account"
 
-// SelectorLabel warns of a key of a namespace selector that the tenant isolation policies do not
+// SelectorLabel warns of a key of the namespace selector in a field that the tenant isolation policies do not
 // reserve. They let the creator of a namespace set stakater.com/tenant, so that is one.
-func SelectorLabel(key string) []Warning {
+func SelectorLabel(field, key string) []Warning {
 	if strings.HasPrefix(key, "finops.stakater.com/") || key == "kubernetes.io/metadata.name" {
 		return nil
 	}
-	return []Warning{newf(ReasonSelectorNotReserved, "spec.namespaceSelector uses the label %s, which a tenant that creates or edits a namespace can set; %s", quote(key), useReservedLabel)}
+	return []Warning{newf(ReasonSelectorNotReserved, "%s uses the label %s, which a tenant that creates or edits a namespace can set; %s", field, quote(key), useReservedLabel)}
 }
 
 // SelectsNewNamespaces is the warning for an account whose selector requires no label.

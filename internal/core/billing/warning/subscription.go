@@ -119,6 +119,15 @@ func NoSources(sources []Source, meters []string) []Warning {
 		"the Offering charges for %s, but usageSources selects no workload, so no usage is billed; add a source with the workloads' namespace", strings.Join(meters, ", "))}
 }
 
+// NoWholeNamespace is for an Offering with cloud costs. It warns if no source selects a whole namespace.
+func NoWholeNamespace(sources []Source) []Warning {
+	if slices.ContainsFunc(sources, func(s Source) bool { return s.Namespace != "" && s.anyWorkload() }) {
+		return nil
+	}
+	return []Warning{newf(ReasonNoWholeNamespace,
+		"the Offering has cloudCosts, but usageSources selects no whole namespace, so no cloud cost is billed; add a source with only a namespace")}
+}
+
 // SourcesChanged warns about an edit of usageSources. Order and duplicates do not
 // affect charges and are ignored.
 func SourcesChanged(before, after []Source) []Warning {

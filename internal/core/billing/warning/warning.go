@@ -18,6 +18,7 @@ const (
 	ReasonUsageSourcesOverlap      Reason = "UsageSourcesOverlap"
 	ReasonUsageAlreadyBilled       Reason = "UsageAlreadyBilled"
 	ReasonNoUsageSources           Reason = "NoUsageSources"
+	ReasonNoWholeNamespace         Reason = "NoWholeNamespace"
 	ReasonUsageSourcesChanged      Reason = "UsageSourcesChanged"
 	ReasonTargetChanged            Reason = "TargetChanged"
 	ReasonFeeBeyondEndDate         Reason = "FeeBeyondEndDate"
