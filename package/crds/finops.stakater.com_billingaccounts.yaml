@@ -309,9 +309,9 @@ spec:
                         rule: self.matches('^0*([0-9]{1,2}([.][0-9]+)?|100([.]0+)?)$')
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
-                        messageExpression: 'self.startsWith(''-'') ? ''must not be
-                          negative: use a plain decimal such as "0.031"'' : ""'
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      - message: 'must not be negative: remove the sign, as in "0.031"'
+                        rule: '!self.startsWith(''-'')'
                     until:
                       description: Until is the last month, inclusive.
                       maxLength: 16
@@ -518,9 +518,9 @@ spec:
                         rule: self.matches('^0*([0-9]{1,3}([.][0-9]+)?|1000([.]0+)?)$')
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
-                        messageExpression: 'self.startsWith(''-'') ? ''must not be
-                          negative: use a plain decimal such as "0.031"'' : ""'
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      - message: 'must not be negative: remove the sign, as in "0.031"'
+                        rule: '!self.startsWith(''-'')'
                     until:
                       description: Until is the last month, inclusive.
                       maxLength: 16

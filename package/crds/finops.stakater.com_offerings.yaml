@@ -167,10 +167,10 @@ spec:
                               x-kubernetes-validations:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
-                                messageExpression: 'self.startsWith(''-'') ? ''must
-                                  not be negative: use a plain decimal such as "0.031"''
-                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             per:
                               description: |-
                                 Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
@@ -189,10 +189,10 @@ spec:
                                 rule: self.matches('[1-9]')
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
-                                messageExpression: 'self.startsWith(''-'') ? ''must
-                                  not be negative: use a plain decimal such as "0.031"''
-                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             scope:
                               description: |-
                                 Scope is Subscription, the default, or Account to add up the Subscriptions to this
@@ -234,10 +234,10 @@ spec:
                                         - message: must be a quoted plain decimal
                                             with at most 18 digits on each side of
                                             the point, such as "0.031"
-                                          messageExpression: 'self.startsWith(''-'')
-                                            ? ''must not be negative: use a plain
-                                            decimal such as "0.031"'' : ""'
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                                        - message: 'must not be negative: remove the
+                                            sign, as in "0.031"'
+                                          rule: '!self.startsWith(''-'')'
                                     required:
                                     - factorMilli
                                     type: object
@@ -325,10 +325,10 @@ spec:
                               x-kubernetes-validations:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
-                                messageExpression: 'self.startsWith(''-'') ? ''must
-                                  not be negative: use a plain decimal such as "0.031"''
-                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             per:
                               description: |-
                                 Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
@@ -347,10 +347,10 @@ spec:
                                 rule: self.matches('[1-9]')
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
-                                messageExpression: 'self.startsWith(''-'') ? ''must
-                                  not be negative: use a plain decimal such as "0.031"''
-                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             scope:
                               description: |-
                                 Scope is Subscription, the default, or Account to add up the Subscriptions to this
@@ -392,10 +392,10 @@ spec:
                                         - message: must be a quoted plain decimal
                                             with at most 18 digits on each side of
                                             the point, such as "0.031"
-                                          messageExpression: 'self.startsWith(''-'')
-                                            ? ''must not be negative: use a plain
-                                            decimal such as "0.031"'' : ""'
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                                        - message: 'must not be negative: remove the
+                                            sign, as in "0.031"'
+                                          rule: '!self.startsWith(''-'')'
                                     required:
                                     - factorMilli
                                     type: object

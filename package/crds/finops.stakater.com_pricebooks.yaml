@@ -104,9 +104,9 @@ spec:
                       x-kubernetes-validations:
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
-                        messageExpression: 'self.startsWith(''-'') ? ''must not be
-                          negative: use a plain decimal such as "0.031"'' : ""'
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      - message: 'must not be negative: remove the sign, as in "0.031"'
+                        rule: '!self.startsWith(''-'')'
                   required:
                   - meter
                   - price
@@ -130,18 +130,18 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   gpuHour:
                     description: GPUHour is the price per GPU-hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   networkGiB:
                     description: |-
                       NetworkGiB is the price per GiB of network traffic, regardless of direction or
@@ -150,9 +150,9 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   pvGbHour:
                     description: PVGbHour is the price per GiB-hour of persistent
                       volume storage.
@@ -160,18 +160,18 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   ramGbHour:
                     description: RAMGbHour is the price per GiB-hour of memory.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   spotCPUHour:
                     description: |-
                       SpotCPUHour is the price per vCPU-hour on spot nodes. It is sent to OpenCost but
@@ -180,9 +180,9 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   spotRAMGbHour:
                     description: |-
                       SpotRAMGbHour is the price per GiB-hour of memory on spot nodes. It is sent to
@@ -191,9 +191,9 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
-                      messageExpression: 'self.startsWith(''-'') ? ''must not be negative:
-                        use a plain decimal such as "0.031"'' : '''''
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                 type: object
               scheduled:
                 description: |-
@@ -240,10 +240,10 @@ spec:
                             x-kubernetes-validations:
                             - message: must be a quoted plain decimal with at most
                                 18 digits on each side of the point, such as "0.031"
-                              messageExpression: 'self.startsWith(''-'') ? ''must
-                                not be negative: use a plain decimal such as "0.031"''
-                                : ""'
                               rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            - message: 'must not be negative: remove the sign, as
+                                in "0.031"'
+                              rule: '!self.startsWith(''-'')'
                         required:
                         - meter
                         - price
@@ -270,10 +270,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         gpuHour:
                           description: GPUHour replaces rates.gpuHour.
                           maxLength: 37
@@ -281,10 +281,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         networkGiB:
                           description: NetworkGiB replaces rates.networkGiB.
                           maxLength: 37
@@ -292,10 +292,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         pvGbHour:
                           description: PVGbHour replaces rates.pvGbHour.
                           maxLength: 37
@@ -303,10 +303,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         ramGbHour:
                           description: RAMGbHour replaces rates.ramGbHour.
                           maxLength: 37
@@ -314,10 +314,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         spotCPUHour:
                           description: SpotCPUHour replaces rates.spotCPUHour.
                           maxLength: 37
@@ -325,10 +325,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         spotRAMGbHour:
                           description: SpotRAMGbHour replaces rates.spotRAMGbHour.
                           maxLength: 37
@@ -336,10 +336,10 @@ spec:
                           x-kubernetes-validations:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
-                            messageExpression: 'self.startsWith(''-'') ? ''must not
-                              be negative: use a plain decimal such as "0.031"'' :
-                              ""'
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                       type: object
                   required:
                   - from

@@ -234,10 +234,10 @@ spec:
                               x-kubernetes-validations:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
-                                messageExpression: 'self.startsWith(''-'') ? ''must
-                                  not be negative: use a plain decimal such as "0.031"''
-                                  : ""'
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                           required:
                           - meter
                           - value

@@ -68,6 +68,7 @@ spec: {%s}
 const (
 	notARate = `spec.rates.cpuHour: Invalid value: "%s": spec.rates.cpuHour in body should match '^([0-9]+(\.[0-9]+)?)?$'
 spec.rates.cpuHour: Invalid value: "string": must be a plain decimal such as "0.031"`
+	negativeRate = `spec.rates.cpuHour: Invalid value: "string": must not be negative: remove the sign, as in "0.031"`
 	notACurrency = `spec.currency: Invalid value: "%s": spec.currency in body should match '^[A-Z]{3}$'
 spec.currency: Invalid value: "string": must be an ISO 4217 code of three capital letters, such as EUR`
 	collectErrorPrefix = `cannot collect 1 of 1 hours, the first of them "2026-04-01T10:00:00Z": cannot read the allocations of window "2026-04-01T10:00:00Z,2026-04-01T11:00:00Z" from OpenCost at "SERVER": `
@@ -119,7 +120,7 @@ func TestBadInput(t *testing.T) {
 		{"rate: empty", apply(book("EUR", "")), accepted},
 		{"rate: empty, reconciled", reconcile(book("EUR", "")), "ValidationSucceeded: the rates are valid"},
 		{"rate: abc", apply(book("EUR", "abc")), fmt.Sprintf(notARate, "abc")},
-		{"rate: -1", apply(book("EUR", "-1")), strings.Replace(fmt.Sprintf(notARate, "-1"), "must be a", "must not be negative: use a", 1)},
+		{"rate: -1", apply(book("EUR", "-1")), fmt.Sprintf(notARate, "-1") + "\n" + negativeRate},
 		{"rate: 1e309", apply(book("EUR", "1e309")), fmt.Sprintf(notARate, "1e309")},
 		{"rate: NaN", apply(book("EUR", "NaN")), fmt.Sprintf(notARate, "NaN")},
 		{"rate: 0.0000000000001", reconcile(book("EUR", "0.0000000000001")), `ValidationSucceeded: rate "cpuHour" ("0.0000000000001") rounded to 0 micros`},

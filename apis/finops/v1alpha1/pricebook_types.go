@@ -145,46 +145,53 @@ type PriceRates struct {
 	// CPUHour is the price per vCPU-hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	CPUHour string `json:"cpuHour,omitempty"`
 
 	// SpotCPUHour is the price per vCPU-hour on spot nodes. It is sent to OpenCost but
 	// not used for charges.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	SpotCPUHour string `json:"spotCPUHour,omitempty"`
 
 	// RAMGbHour is the price per GiB-hour of memory.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	RAMGbHour string `json:"ramGbHour,omitempty"`
 
 	// SpotRAMGbHour is the price per GiB-hour of memory on spot nodes. It is sent to
 	// OpenCost but not used for charges.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	SpotRAMGbHour string `json:"spotRAMGbHour,omitempty"`
 
 	// PVGbHour is the price per GiB-hour of persistent volume storage.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	PVGbHour string `json:"pvGbHour,omitempty"`
 
 	// GPUHour is the price per GPU-hour.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	GPUHour string `json:"gpuHour,omitempty"`
 
 	// NetworkGiB is the price per GiB of network traffic, regardless of direction or
 	// destination.
 	// +optional
 	// +kubebuilder:validation:Pattern=`^([0-9]+(\.[0-9]+)?)?$`
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ''`
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+([.][0-9]+)?)?$')",message=`must be a plain decimal such as "0.031"`
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 	NetworkGiB string `json:"networkGiB,omitempty"`
 }
 

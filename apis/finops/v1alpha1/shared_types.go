@@ -51,7 +51,8 @@ const (
 
 // A Decimal is a non-negative number in a string, exact to 18 decimal places.
 // +kubebuilder:validation:MaxLength=37
-// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')",message=`must be a quoted plain decimal with at most 18 digits on each side of the point, such as "0.031"`,messageExpression=`self.startsWith('-') ? 'must not be negative: use a plain decimal such as "0.031"' : ""`
+// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')",message=`must be a quoted plain decimal with at most 18 digits on each side of the point, such as "0.031"`
+// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message=`must not be negative: remove the sign, as in "0.031"`
 type Decimal string
 
 // A CustomMeterName is the name of a CustomMeter.
