@@ -8,6 +8,7 @@ CREATE TABLE cloud_deliveries (
     cluster_id      TEXT COLLATE "C" NOT NULL,
     source          TEXT COLLATE "C" NOT NULL,
     exchange_rates  JSONB NOT NULL, -- The month's rate of each currency, such as {"USD": "0.92"}.
+    settings        JSONB, -- How the rows were read. A closed month keeps them.
 
     CONSTRAINT cloud_deliveries_pkey PRIMARY KEY (cluster_id, id),
     CONSTRAINT month_is_delivered_once UNIQUE (cluster_id, period, source)
@@ -31,3 +32,59 @@ CREATE TABLE cloud_costs (
 );
 
 CREATE INDEX cloud_costs_by_delivery ON cloud_costs (cluster_id, delivery_id);
+
+-- Where bills come from: a CostJob, named namespace/name, or files that are imported by hand.
+CREATE TABLE cloud_sources (
+    first_month             TIMESTAMPTZ, -- The month in which its CostJob was first seen. NULL for files.
+    retired_at              TIMESTAMPTZ, -- Since then, no close waits for it.
+    complete_after_seconds  BIGINT NOT NULL,
+    cluster_id              TEXT COLLATE "C" NOT NULL,
+    source                  TEXT COLLATE "C" NOT NULL,
+    settings                JSONB NOT NULL,
+    exchange_rates          JSONB NOT NULL, -- As in the CostJob.
+    progress                JSONB NOT NULL DEFAULT '{}', -- The objects that the CostJob need not download again.
+
+    CONSTRAINT cloud_sources_pkey PRIMARY KEY (cluster_id, source)
+);
+
+-- The newest files that a source has for a month. They can also hold rows of other billing months, so a delivery is
+-- the sum of all exports' rows of its month.
+CREATE TABLE cloud_exports (
+    period         TIMESTAMPTZ NOT NULL,
+    delivered_at   TIMESTAMPTZ NOT NULL,
+    checked_at     TIMESTAMPTZ NOT NULL, -- When the cloud was last known to have no newer version.
+    covered_until  TIMESTAMPTZ NOT NULL,
+    row_count      BIGINT NOT NULL, -- Of its own month, like tagged_rows and sample.
+    tagged_rows    BIGINT NOT NULL,
+    stray_rows     BIGINT NOT NULL, -- Of other months.
+    digest         BIGINT NOT NULL,
+    cluster_id     TEXT COLLATE "C" NOT NULL,
+    source         TEXT COLLATE "C" NOT NULL,
+    settings       JSONB NOT NULL,
+    sample         BIGINT[] NOT NULL, -- The smallest hashes of the rows.
+    replaced       BIGINT[] NOT NULL, -- The digests of earlier versions.
+
+    CONSTRAINT cloud_exports_pkey PRIMARY KEY (cluster_id, source, period),
+    CONSTRAINT export_names_its_source FOREIGN KEY (cluster_id, source) REFERENCES cloud_sources (cluster_id, source)
+);
+
+-- The sums of an export, as in cloud_costs.
+CREATE TABLE cloud_export_costs (
+    export_period  TIMESTAMPTZ NOT NULL,
+    period         TIMESTAMPTZ NOT NULL, -- The billing month of the rows.
+    first_day      TIMESTAMPTZ NOT NULL,
+    end_day        TIMESTAMPTZ NOT NULL,
+    row_count      BIGINT NOT NULL,
+    digest         BIGINT NOT NULL, -- Of the rows. The same rows in two exports count once.
+    excluded       BOOLEAN NOT NULL,
+    cluster_id     TEXT COLLATE "C" NOT NULL,
+    source         TEXT COLLATE "C" NOT NULL,
+    namespace      TEXT COLLATE "C" NOT NULL,
+    service        TEXT COLLATE "C" NOT NULL,
+    currency       CHAR(3) NOT NULL,
+    amount         NUMERIC NOT NULL,
+    usage_amount   NUMERIC NOT NULL
+);
+
+CREATE INDEX cloud_export_costs_by_month ON cloud_export_costs (cluster_id, source, period);
+CREATE INDEX cloud_export_costs_by_export ON cloud_export_costs (cluster_id, source, export_period);

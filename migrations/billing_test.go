@@ -47,6 +47,17 @@ var billingRows = map[string]record{
 	"month_close_progress":    {"first_month": november, "queued_until": november, "costjob_uid": uid},
 	"deliveries":              {"period": november, "channel": "mail", "number": "default-000001"},
 	"subscription_namespaces": {"subscription_uid": uid, "namespace_uid": uid},
+	"cloud_deliveries": {
+		"source": "aws", "period": november, "delivered_at": december, "imported_at": december, "covered_until": december, "exchange_rates": record{},
+	},
+	"cloud_costs": {
+		"delivery_id": 1, "first_day": november, "end_day": december, "row_count": 1, "excluded": false, "namespace": "team-a", "service": "RDS",
+		"currency": "USD", "amount": 1, "usage_amount": 1,
+	},
+	"cloud_exports": {
+		"source": "aws", "period": november, "delivered_at": december, "checked_at": december, "covered_until": december, "row_count": 1,
+		"tagged_rows": 1, "stray_rows": 0, "digest": 1, "settings": record{}, "sample": []int{}, "replaced": []int{},
+	},
 	"controller_rules": {
 		"updated_at": november, "enforce_allow_override": true, "detect_parent_cycles": true, "target_same_namespace_only": true,
 		"target_kinds": []string{},
@@ -63,6 +74,9 @@ var billingViolations = map[string][]violation{
 		{"", "controller_rules", record{"cluster_id": ""}},
 		{"", "month_close_progress", record{"cluster_id": ""}},
 	},
+	"month_is_delivered_once":  {{"", "cloud_deliveries", record{}}},
+	"cost_names_its_delivery":  {{"", "cloud_costs", record{"delivery_id": 99}}},
+	"export_names_its_source":  {{"", "cloud_exports", record{}}},
 	"delivery_names_its_close": {{"", "deliveries", record{"period": december}}},
 	"channel_is_known":         {{"", "deliveries", record{"channel": "fax"}}},
 	"delivery_state_is_known":  {{"", "deliveries", record{"state": "lost"}}},
@@ -114,7 +128,7 @@ func seedBilling(t *testing.T) *pgxpool.Pool {
 	t.Helper()
 	db := pgtest.Database(t).Pool
 	seedVersions(t, db)
-	for _, table := range append([]string{"subscription_namespaces", "controller_rules"}, billingTables...) {
+	for _, table := range append([]string{"subscription_namespaces", "controller_rules", "cloud_deliveries"}, billingTables...) {
 		if err := insert(t, db, table, billingRow(table)); err != nil {
 			t.Fatalf("cannot insert into %s: %v", table, err)
 		}

@@ -30,8 +30,9 @@ var ErrStaleSnapshot = errors.New("the previous holder of the billing lock commi
 func LockBilling(ctx context.Context, tx pgx.Tx, second DB, clusterID string) error {
 	const purpose = "take the lock that close, adjust and rerate share"
 	// Every transaction that writes under the lock adds a row to one of these append-only
-	// tables.
-	const countWrites = "SELECT (SELECT count(*) FROM billing_periods WHERE cluster_id = $1) + (SELECT count(*) FROM adjustments WHERE cluster_id = $1)"
+	// tables, or gives a cloud's delivery a higher id.
+	const countWrites = "SELECT (SELECT count(*) FROM billing_periods WHERE cluster_id = $1) + (SELECT count(*) FROM adjustments WHERE cluster_id = $1)" +
+		" + (SELECT coalesce(max(id), 0) FROM cloud_deliveries WHERE cluster_id = $1)"
 	visible, err := One[int64](ctx, tx, NewQuery(purpose, countWrites+" FROM pg_advisory_xact_lock(hashtext('finops_billing'), hashtext($1))", clusterID))
 	if err != nil {
 		return err
@@ -41,6 +42,12 @@ func LockBilling(ctx context.Context, tx pgx.Tx, second DB, clusterID string) er
 		return ErrStaleSnapshot
 	}
 	return err
+}
+
+// LockCloudBills takes the lock of [LockBilling] in a READ COMMITTED transaction, so that no month
+// is closed while its deliveries change.
+func LockCloudBills(ctx context.Context, tx pgx.Tx, clusterID string) error {
+	return exec(ctx, tx, NewQuery("take the lock that close and imports share", "SELECT pg_advisory_xact_lock(hashtext('finops_billing'), hashtext($1))", clusterID))
 }
 
 // A Closing is what closing a month stores.
