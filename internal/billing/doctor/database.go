@@ -121,6 +121,8 @@ func (c *checker) lastMonth(ctx context.Context) Check {
 		return unreadable(err)
 	case closed >= month:
 		return newCheck(OK, "", "%s is closed", month)
+	case statements.WaitsForCloud(blockers):
+		return newCheck(OK, "", "%s waits until the bill of %s is complete", month, blockers[0].Subject)
 	case len(blockers) > 0:
 		reasons := make([]string, len(blockers))
 		for i, b := range blockers {

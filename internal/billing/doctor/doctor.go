@@ -87,6 +87,7 @@ func Run(ctx context.Context, in Installation, starting func(name string)) []Che
 		{"parked", "crds", c.parked},
 		{"stuck-deletions", "crds", c.stuckDeletions},
 		{"unclaimed-usage", "schema", c.unclaimedUsage},
+		{"cloud-bills", "schema", c.cloudBills},
 		{"close", "schema", c.lastMonth},
 		{"double-billing", "schema", c.doubleBilling},
 		{"cannot-bill", "crds", c.cannotBill},

@@ -139,6 +139,8 @@ func (c *checker) costJobFault(job *v1alpha1.CostJob) string {
 		return "cannot close a month (" + string(job.GetCondition(v1alpha1.TypeMonthClosed).Reason) + ")"
 	case job.GetCondition(v1alpha1.TypeDelivered).Reason == v1alpha1.ReasonDeliveryFailed:
 		return "has failed deliveries"
+	case job.GetCondition(typeCloudCostsImported).Reason == reasonExportRefused:
+		return "has refused an export of its cloud's bill"
 	case last == v1alpha1.ExecutionStatusFailed || last == v1alpha1.ExecutionStatusError:
 		return "failed in its last run"
 	case c.Now.Sub(since) > 2*objects.Interval(job)+time.Hour:
@@ -184,7 +186,7 @@ func (c *checker) stuckDeletions(ctx context.Context) Check {
 	// A deletion is stuck once the usage is final and every collector has had time to run.
 	due := c.Now.Add(-finalizationDelay)
 	for _, job := range jobs.Items {
-		if job.Spec.Type != v1alpha1.CostJobTypeMonthClose {
+		if job.Spec.Type != v1alpha1.CostJobTypeMonthClose && job.Spec.Type != v1alpha1.CostJobTypeCloudCostCollection {
 			due = due.Add(-objects.Interval(&job))
 		}
 	}

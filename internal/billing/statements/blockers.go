@@ -28,7 +28,10 @@ const (
 // Waivable lists the reasons that --allow turns into warnings. It includes DataDropped
 // because months close in order: a month with deleted charges and an unbilled credit
 // would otherwise block all later ones.
-var Waivable = []string{ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped, ReasonAccountChanged}
+var Waivable = []string{
+	ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped, ReasonAccountChanged,
+	ReasonCloudBillPending, ReasonCloudBillMissing, ReasonCloudTagMissing,
+}
 
 // check collects all blockers, the reasons why the month cannot be closed, and all
 // warnings but those of checkUnbilled.
@@ -48,6 +51,9 @@ func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []b
 		return err
 	}
 	if err := d.checkCompleteness(ctx, snap, unbilled); err != nil {
+		return err
+	}
+	if err := d.checkCloudSources(ctx, snap); err != nil {
 		return err
 	}
 	if err := d.checkExamplePrices(ctx, snap); err != nil {

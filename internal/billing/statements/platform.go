@@ -73,7 +73,7 @@ func (d *draft) checkExchangeRates(concerned bill.Month, p contract.Platform) er
 	}
 	for _, currency := range bill.Currencies(unconverted) {
 		d.blockf(ReasonExchangeRateMissing, currency, "The cloud's bill of %s has amounts in %s, and no rate converts them into %s. "+
-			"Add one to the CostJob's exchangeRates, such as {currency: %[2]s, rate: \"0.92\", from: %[1]s}, or import the bill with --exchange-rate.",
+			"Add one to the CostJob's exchangeRates, such as {currency: %[2]s, rate: \"0.92\", from: %[1]s}, or run kubectl finops cloud-costs set-rates.",
 			concerned, currency, p.Cloud.Currency)
 	}
 	return nil

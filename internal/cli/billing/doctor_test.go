@@ -48,7 +48,7 @@ func TestDoctor(t *testing.T) {
 	}
 
 	expect("crds=ok webhooks=skipped pricebook=skipped costjobs=skipped custommeters=skipped api=skipped parked=skipped stuck-deletions=skipped cannot-bill=skipped "+
-		"isolation=skipped selectors=skipped currencies=skipped sharedcosts=skipped shared-contracts=skipped false-resets=skipped held-usage=skipped "+
+		"isolation=skipped selectors=skipped currencies=skipped sharedcosts=skipped shared-contracts=skipped false-resets=skipped held-usage=skipped cloud-bills=skipped "+
 		"schema=skipped missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped", "--as=unprivileged")
 	expect("webhooks=warn pricebook=fail costjobs=fail custommeters=ok parked=ok stuck-deletions=ok cannot-bill=ok isolation=ok selectors=ok currencies=ok sharedcosts=ok")
 
@@ -63,7 +63,7 @@ func TestDoctor(t *testing.T) {
 			'reason', $1::text, 'quantity', (measured * $2)::text, 'pricebookId', (SELECT max(id) FROM pricebooks))) WHERE measured > 0`, reason, share)
 	}
 	leak("NoSubscription", 0.2)
-	expect("pricebook=ok costjobs=ok schema=ok missing-hours=ok charge-lag=ok unclaimed-usage=ok double-billing=ok close=ok shared-contracts=ok false-resets=ok held-usage=ok")
+	expect("pricebook=ok costjobs=ok schema=ok missing-hours=ok charge-lag=ok unclaimed-usage=ok double-billing=ok close=ok shared-contracts=ok false-resets=ok held-usage=ok cloud-bills=ok")
 	createObject(t, c, "Offering", "a/shared", "pricing: {shareIdle: true}", "")
 	expect("costjobs=warn")
 
@@ -93,5 +93,5 @@ func TestDoctor(t *testing.T) {
 	// Version 17 is older than the schema that the plugin needs.
 	db.Exec("UPDATE finops_schema_migrations SET version = 17")
 	expect("parked=ok cannot-bill=ok webhooks=fail api=fail schema=fail missing-hours=skipped charge-lag=skipped unclaimed-usage=skipped double-billing=skipped close=skipped " +
-		"shared-contracts=skipped false-resets=skipped held-usage=skipped")
+		"shared-contracts=skipped false-resets=skipped held-usage=skipped cloud-bills=skipped")
 }
