@@ -182,6 +182,8 @@ conformance: setup ## Run the slow tests that make test skips (CORPUS=dir with t
 	@test -z "$${CORPUS:-}" || test -d "$$CORPUS" || { echo "CORPUS=$$CORPUS is not a directory" >&2; exit 1; }
 	@test -f "$${CORPUS:-}/model-1.2.json" || test -f "$${CORPUS:-}/focus/model-1.2.json" || \
 		echo "NOT CHECKED: the export against the FOCUS rules; set CORPUS to a directory with model-1.2.json (docs/reference/focus.md)"
+	@test -f "$${CORPUS:-}/focus_sample.csv" || test -f "$${CORPUS:-}/focus/focus_sample.csv" || \
+		echo "NOT CHECKED: the import of a real cloud bill; set CORPUS to a directory with focus_sample.csv"
 	@test -d "$${CORPUS:-}/ctf" || test -d "$${CORPUS:-}/ocm/ctf" || \
 		echo "NOT CHECKED: OCM descriptors of other projects; set CORPUS to a directory with expected.json and ctf (docs/design/catalog.md#tests)"
 	@test -f "$${CORPUS:-}/ocm/chart-artifact-set.tgz" || test -f "$${CORPUS:-}/ocm/ocm/chart-artifact-set.tgz" || \

@@ -21,6 +21,7 @@ func commands(o *options) []*cobra.Command {
 		newChangePlanCommand(o),
 
 		// Month end.
+		newCloudCostsCommand(o),
 		newVerifyCommand(o),
 		newAdjustCommand(o),
 		newRerateCommand(o),

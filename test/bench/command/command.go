@@ -20,6 +20,7 @@ import (
 	"github.com/provider-finops/provider-finops/test/bench/billing"
 	"github.com/provider-finops/provider-finops/test/bench/catalog"
 	"github.com/provider-finops/provider-finops/test/bench/charging"
+	"github.com/provider-finops/provider-finops/test/bench/cloud"
 	"github.com/provider-finops/provider-finops/test/bench/collect"
 	"github.com/provider-finops/provider-finops/test/bench/lifecycle"
 	"github.com/provider-finops/provider-finops/test/bench/meters"
@@ -34,6 +35,7 @@ func goals() []bench.Goal {
 		meters.PreviewGoals(),
 		charging.Goals(),
 		billing.Goals(),
+		cloud.Goals(),
 		lifecycle.Goals(),
 		lifecycle.Sizing(),
 		resolver.Goals(),
