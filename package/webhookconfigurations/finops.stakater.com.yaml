@@ -64,8 +64,8 @@ webhooks:
     matchConditions:
       - name: not-being-deleted
         expression: "!has(object.metadata.deletionTimestamp)"
-      - name: costjob-closes-months
-        expression: "request.resource.resource != 'costjobs' || has(object.spec.monthClose)"
+      - name: costjob-has-settings
+        expression: "request.resource.resource != 'costjobs' || has(object.spec.monthClose) || has(object.spec.cloudCosts)"
       # New Subscriptions get their warnings from the webhook above.
       - name: pricebook-or-spec-edit
         expression: >-

@@ -210,7 +210,7 @@ func TestBadInput(t *testing.T) {
 		{"interval: 1s", schedule("1s"), "0 0 * * *, annotation: 0 0 * * *"},
 		{"interval: -1h", schedule("-1h"), "0 0 * * *, annotation: 0 0 * * *"},
 		{"interval: 1d", apply(fmt.Sprintf(costJob, `interval: "1d"`)), `spec.interval: Invalid value: "string": type conversion error from 'string' to 'google.protobuf.Duration' evaluating rule: must be a Go duration such as 90s, 1h or 24h`},
-		{"type: unknown", apply(fmt.Sprintf(costJob, "type: Everything")), "spec.type: Unsupported value: \"Everything\": supported values: \"ResourceCostCollection\", \"SubscriptionChargeCollection\", \"CustomMeterCollection\", \"MonthClose\"\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
+		{"type: unknown", apply(fmt.Sprintf(costJob, "type: Everything")), "spec.type: Unsupported value: \"Everything\": supported values: \"ResourceCostCollection\", \"SubscriptionChargeCollection\", \"CustomMeterCollection\", \"MonthClose\", \"CloudCostCollection\"\n<nil>: Invalid value: null: some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"},
 
 		// Connection strings of PostgreSQL.
 		{"PostgreSQL: %40 in the password", connect("postgres://USER:p%40ss@SERVER/NAME?sslmode=disable"), accepted},

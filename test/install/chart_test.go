@@ -171,6 +171,16 @@ func TestChartWithMonthClose(t *testing.T) {
 	equal(t, "its egress", "25 465 587 2525 9000", o.get(t, "NetworkPolicy/finops-operator-collectors", "{.spec.egress[-2:].ports[*].port}"))
 }
 
+func TestChartWithCloudCosts(t *testing.T) {
+	const s3 = "--set=costJobs.cloudCosts.spec.cloudCosts.s3."
+	o := render(t, "--set=costJobs.cloudCosts.enabled=true,networkPolicy.enabled=true,serviceAccountAnnotations.cloudCosts.role=d",
+		s3+"endpoint=https://s3.example:9000", s3+"bucket=bills", s3+"credentialsSecret=bills")
+	equal(t, "the CostJob", "CloudCostCollection 1h bills finops-operator-cloud-runner",
+		o.get(t, "CostJob/cloud-costs-hourly", "{.spec.type} {.spec.interval} {.spec.cloudCosts.s3.bucket} {.metadata.annotations.*}"))
+	equal(t, "its role", "d", o.get(t, "ServiceAccount/finops-operator-cloud-runner", "{..role}"))
+	equal(t, "its egress", "9000", o.get(t, "NetworkPolicy/finops-operator-collectors", "{.spec.egress[-1].ports[*].port}"))
+}
+
 func TestChartStarterValuesReviewTheClose(t *testing.T) {
 	o := render(t, "--values="+root+"cluster/charts/provider-finops/values-month-close.yaml")
 	equal(t, "the review", `{"holdAbove":{"amount":"500.00","changePercent":"50"},"to":["finance@platform.example"]}`,

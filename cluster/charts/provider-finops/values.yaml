@@ -96,6 +96,8 @@ serviceAccountAnnotations:
   meters: {}
   # For the month close, which uploads to S3.
   monthClose: {}
+  # For the import of a cloud's bill, which reads from S3.
+  cloudCosts: {}
 
 costJobs:
   allocations:
@@ -122,6 +124,12 @@ costJobs:
     enabled: false
     # Any fields of a CostJob's spec except type. It needs monthClose.issuer.name. Start from
     # values-month-close.yaml, which also has drafts and a hold on totals that jump.
+    spec:
+      interval: 1h
+  cloudCosts:
+    # Imports a cloud's bill from a bucket.
+    enabled: false
+    # Any fields of a CostJob's spec except type. It needs cloudCosts.s3.
     spec:
       interval: 1h
 
@@ -235,7 +243,7 @@ ui:
 
 networkPolicy:
   # Limit egress to the default ports of DNS, the API server, PostgreSQL, OpenCost and
-  # Prometheus, and to the ports of prometheus.url and costJobs.monthClose.
+  # Prometheus, and to the ports of prometheus.url, costJobs.monthClose and costJobs.cloudCosts.
   enabled: false
   # Further egress rules, for example [{ports: [{port: 6432}]}].
   extraEgress: []

@@ -34,7 +34,7 @@ type command struct {
 
 // commands returns the subcommands in the order in which help lists them.
 func commands() []command {
-	return []command{assetsCommand, toolCommand, postgresCommand, replayCommand, registryCommand, deliveryCommand, upCommand, nodeCommand, withCommand, demoCommand, devCommand, attachCommand, e2eCommand, nodeTestCaseCommand, imageCommand, packageCommand, benchCommand, timeCommand, clockOffsetCommand, nextHourCommand, costJobCommand, jobCommand, controllerCommand, functionCommand, prometheusCommand, crossplaneCommand, testCaseCommand, getCommand, cleanCommand}
+	return []command{assetsCommand, toolCommand, postgresCommand, replayCommand, registryCommand, deliveryCommand, upCommand, nodeCommand, withCommand, demoCommand, devCommand, attachCommand, e2eCommand, nodeTestCaseCommand, imageCommand, packageCommand, benchCommand, timeCommand, clockOffsetCommand, nextHourCommand, costJobCommand, jobCommand, controllerCommand, functionCommand, prometheusCommand, crossplaneCommand, testCaseCommand, getCommand, putCommand, cleanCommand}
 }
 
 // interrupted is the conventional exit code after SIGINT.

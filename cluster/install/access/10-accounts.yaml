@@ -30,3 +30,9 @@ kind: ServiceAccount
 metadata:
   name: finops-operator-close-runner
   namespace: finops-operator-system
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: finops-operator-cloud-runner
+  namespace: finops-operator-system

@@ -76,6 +76,21 @@ rules:
     resources: [events]
     verbs: [create]
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: finops-operator-cloud-runner-role
+rules:
+  - apiGroups: [finops.stakater.com]
+    resources: [costjobs]
+    verbs: [get]
+  - apiGroups: [finops.stakater.com]
+    resources: [costjobs/status] # conditions and the execution record
+    verbs: [patch]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+---
 # The controller's ServiceAccount is included because it is the default for
 # collector pods and because of --builtin-release-after. It can already update the
 # resources that the collectors patch.
@@ -138,6 +153,22 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: finops-operator-close-runner
+    namespace: finops-operator-system
+  - kind: ServiceAccount
+    name: finops-operator-controller-manager
+    namespace: finops-operator-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: finops-operator-cloud-runner-rolebinding
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: finops-operator-cloud-runner-role
+subjects:
+  - kind: ServiceAccount
+    name: finops-operator-cloud-runner
     namespace: finops-operator-system
   - kind: ServiceAccount
     name: finops-operator-controller-manager

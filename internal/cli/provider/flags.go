@@ -23,6 +23,7 @@ const (
 	modeCharge     = "collectionjob"
 	modeMeters     = "meterjob"
 	modeClose      = "closejob"
+	modeCloud      = "cloudjob"
 	modeCatalog    = "catalog"
 	modeAPI        = "api"
 	modeUI         = "ui"
@@ -37,7 +38,7 @@ const (
 // kindPattern matches [group/]version/Kind.
 var kindPattern = regexp.MustCompile(`^([a-z0-9]([a-z0-9.-]*[a-z0-9])?/)?v[0-9a-z]+/[A-Z][A-Za-z0-9]*$`)
 
-var modes = []string{modeController, modeAllocation, modeCharge, modeMeters, modeClose, modeCatalog, modeAPI, modeUI}
+var modes = []string{modeController, modeAllocation, modeCharge, modeMeters, modeClose, modeCloud, modeCatalog, modeAPI, modeUI}
 
 // flags holds the command-line flags. Every mode accepts all of them, so that
 // manifests can share one argument list.
@@ -98,7 +99,7 @@ func (f *flags) bind() *flag.FlagSet {
 	set.SetOutput(io.Discard) // Do not print the usage after every error.
 	set.Usage = func() { usage(set) }
 
-	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), meterjob (collect custom meters), closejob (close months and deliver statements), catalog (component catalog), api (billing API) or ui (hosted web page)")
+	set.StringVar(&f.mode, "mode", modeController, "controller, cronjob (collect allocations), collectionjob (charge Subscriptions), meterjob (collect custom meters), closejob (close months and deliver statements), cloudjob (import a cloud's bill), catalog (component catalog), api (billing API) or ui (hosted web page)")
 	set.BoolVar(&f.skipDBConnection, "skipDBConnection", false, "run the controllers without PostgreSQL; disables migrations and mirroring")
 
 	set.StringVar(&f.metricsAddress, "metrics-bind-address", "0", "address of the metrics endpoint, such as :8443; 0 disables it")
@@ -283,6 +284,8 @@ Modes:
                  Does not charge. Run by a CustomMeterCollection CostJob.
   closejob       Close the months that are due and deliver their statements, then exit.
                  Run by a MonthClose CostJob.
+  cloudjob       Import a cloud's bill from a bucket, then exit.
+                 Run by a CloudCostCollection CostJob.
   catalog        Reconcile the component catalog and its releases. Needs neither
                  PostgreSQL nor OpenCost.
   api            Serve bills to tenants as a read-only aggregated Kubernetes API.

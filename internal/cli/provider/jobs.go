@@ -14,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/allocation"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/chargerun"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/cloudcosts"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/metering"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/monthclose"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/retention"
@@ -122,6 +123,28 @@ func runClose(ctx context.Context, f *flags, getenv func(string) string) error {
 	settings.Database = locate(ctx, log, settings.Database)
 	job := &monthclose.Job{
 		Settings: settings, Clock: businessClock(f.clockOffset), Log: log, Kube: kube,
+		Connect: func(ctx context.Context) (*pgxpool.Pool, error) { return postgres.Open(ctx, settings.Database) },
+	}
+	return job.Run(ctx)
+}
+
+// runCloud imports a cloud's bill from a bucket once.
+func runCloud(ctx context.Context, f *flags, getenv func(string) string) error {
+	settings, err := cloudcosts.FromEnvironment(getenv)
+	if err != nil {
+		return &settingError{err}
+	}
+	log := newLogger(f)
+	logClockOffset(log, f)
+	kube, err := jobClient(f, getenv, chargeGCPercent)
+	if err != nil {
+		return err
+	}
+
+	settings.Database.AllowNewerSchema = true
+	settings.Database = locate(ctx, log, settings.Database)
+	job := &cloudcosts.Job{
+		Settings: settings, Clock: businessClock(f.clockOffset), ClockOffset: f.clockOffset, Log: log, Kube: kube,
 		Connect: func(ctx context.Context) (*pgxpool.Pool, error) { return postgres.Open(ctx, settings.Database) },
 	}
 	return job.Run(ctx)

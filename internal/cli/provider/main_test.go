@@ -23,7 +23,7 @@ func TestCommandLine(t *testing.T) {
 		"Help":        {reason: "Help goes to stdout, so it can be piped.", args: []string{"--help"}, stdout: "provider-finops bills Kubernetes tenants."},
 		"Version":     {reason: "The version is one line.", args: []string{"--version"}, stdout: "provider-finops " + version.String() + "\n"},
 		"UnknownFlag": {reason: "An error is printed without the usage.", args: []string{"--bogus"}, code: 2, stderr: "provider-finops: flag provided but not defined: -bogus\nSee --help.\n"},
-		"BadMode":     {reason: "The error lists the valid values.", args: []string{"--mode=bogus"}, code: 2, stderr: "provider-finops: --mode must be one of controller, cronjob, collectionjob, meterjob, closejob, catalog, api, ui, not \"bogus\"\nSee --help.\n"},
+		"BadMode":     {reason: "The error lists the valid values.", args: []string{"--mode=bogus"}, code: 2, stderr: "provider-finops: --mode must be one of controller, cronjob, collectionjob, meterjob, closejob, cloudjob, catalog, api, ui, not \"bogus\"\nSee --help.\n"},
 		"CommandFlag": {reason: "Subcommands also omit the usage after an error.", args: []string{"verify", "--bogus"}, code: 2, stderr: "provider-finops: flag provided but not defined: -bogus\nSee --help.\n"},
 		"CommandHelp": {reason: "Subcommands have their own help.", args: []string{"verify", "--help"}, stdout: "provider-finops verify"},
 	}

@@ -1,4 +1,4 @@
-// Package s3 stores objects in a bucket of an S3-compatible service. Its errors contain no
+// Package s3 stores and reads objects in a bucket of an S3-compatible service. Its errors contain no
 // credentials.
 package s3
 
@@ -89,10 +89,8 @@ const (
 // for any other. It buffers at most one part of 16 MiB. Without a response from the service, the
 // error is an *endpoint.UnreachableError.
 func (b *Bucket) Put(ctx context.Context, key, origin, contentType string, content *io.SectionReader) error {
-	if b.chain != nil {
-		if _, err := b.chain.Credentials(ctx); err != nil {
-			return &endpoint.UnreachableError{Message: err.Error()}
-		}
+	if err := b.authenticate(ctx); err != nil {
+		return err
 	}
 	exists, err := b.check(ctx, key, origin)
 	if err != nil {

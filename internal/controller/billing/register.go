@@ -114,7 +114,10 @@ func controllerGroups(mgr ctrl.Manager, o reconciler.Options, s Settings, afterS
 		},
 		{
 			kinds: []schema.GroupVersionKind{v1alpha1.CostJobGroupVersionKind},
-			setup: named(costjob.Name, func() error { return costjob.Setup(mgr, o, s.CostJob) }),
+			setup: inOrder(
+				named(costjob.Name, func() error { return costjob.Setup(mgr, o, s.CostJob) }),
+				named(costjob.SourcesName, func() error { return costjob.SetupSources(mgr, o, s.Mirror) }),
+			),
 		},
 		{
 			kinds: []schema.GroupVersionKind{

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/cloudcosts"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/monthclose"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 )
@@ -48,10 +49,14 @@ func checkCostJob(req admission.Request) admission.Response {
 	if err := json.Unmarshal(req.Object.Raw, j); err != nil {
 		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
 	}
-	if j.Spec.Type != v1alpha1.CostJobTypeMonthClose {
-		return admission.Allowed("")
+	var err error
+	if j.Spec.Type == v1alpha1.CostJobTypeMonthClose {
+		err = monthclose.Validate(j.Spec.MonthClose)
 	}
-	if err := monthclose.Validate(j.Spec.MonthClose); err != nil {
+	if j.Spec.Type == v1alpha1.CostJobTypeCloudCostCollection {
+		_, err = cloudcosts.Config(j)
+	}
+	if err != nil {
 		return deny(http.StatusForbidden, denial{v1alpha1.ReasonInvalidSpec, err.Error()})
 	}
 	return admission.Allowed("")

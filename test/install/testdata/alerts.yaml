@@ -175,6 +175,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="FinOpsMonthCloseBlocked"}', value: 1}
           - {labels: '{alertname="FinOpsMonthCloseOverdue"}', value: 1}
+  - name: a cloud's bill lacks a rate for over a day, and an export is incomplete for an hour
+    interval: 5m
+    input_series:
+      - *up
+      - *database
+      - {series: 'finops_cloud_costs_faults{name="aws", reason="ExchangeRateMissing"}', values: 1x320}
+      - {series: 'finops_cloud_costs_faults{name="aws", reason="ExportIncomplete"}', values: _x300 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertname="FinOpsCloudCostsFault", alertstate="firing"})
+        eval_time: 26h
+        exp_samples:
+          - {labels: '{alertname="FinOpsCloudCostsFault", reason="ExchangeRateMissing"}', value: 1}
   - name: drafts fail, and totals are held before and after the month is due
     interval: 5m
     input_series:

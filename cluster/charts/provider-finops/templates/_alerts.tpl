@@ -46,6 +46,12 @@ Budget alerts look back 15 minutes, so that a restart does not resolve and repea
   labels: {severity: warning}
   annotations:
     summary: A collector has never succeeded. Check its CronJob and pods.
+- alert: FinOpsCloudCostsFault
+  expr: max by (namespace, name, reason) (finops_cloud_costs_faults) > 0
+  for: 25h
+  labels: {severity: warning}
+  annotations:
+    summary: A cloud's bill is not imported or cannot be billed. Check the conditions of the CostJob.
 - alert: FinOpsMonthCloseBlocked
   expr: max by (namespace, name, reason) (finops_month_close_blockers) > 0
   for: 15m

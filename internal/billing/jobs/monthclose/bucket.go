@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/export"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/podsecret"
 	"github.com/provider-finops/provider-finops/internal/billing/pdf"
 	"github.com/provider-finops/provider-finops/internal/billing/spool"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
@@ -87,13 +88,14 @@ func (r *run) bucketChannel(ctx context.Context) (prepareFunc, error) {
 
 func (r *run) bucket() (*s3.Bucket, error) {
 	spec := r.spec.Delivery.S3
-	secrets, err := r.secrets(delivery.S3)
+	secrets, err := r.secrets(bucketKeys(spec))
 	if err != nil {
 		return nil, err
 	}
-	return s3.New(s3.Config{Endpoint: spec.Endpoint, Region: spec.Region, Bucket: spec.Bucket, UseDefaultCredentials: spec.UseDefaultCredentials, Credentials: s3.Credentials{
-		AccessKeyID: secrets[s3AccessKeyID], SecretAccessKey: secrets[s3SecretAccessKey], SessionToken: secrets[s3SessionToken], CA: secrets[s3CA],
-	}})
+	return s3.New(s3.Config{
+		Endpoint: spec.Endpoint, Region: spec.Region, Bucket: spec.Bucket,
+		UseDefaultCredentials: spec.UseDefaultCredentials, Credentials: podsecret.S3Credentials(secrets),
+	})
 }
 
 // spoolExport writes the export to a temporary file, so that a slow upload holds no transaction

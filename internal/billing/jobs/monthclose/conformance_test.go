@@ -17,6 +17,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/podsecret"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -148,7 +149,7 @@ func TestConformanceServers(t *testing.T) {
 	failures(delivery.S3, "unknown authority")
 
 	f.use(s, "SMTP", "StartTLS", "")
-	f.secrets[smtpPassword], f.secrets[s3SecretAccessKey] = "wrong-secret", "wrong-secret"
+	f.secrets[smtpPassword], f.secrets[podsecret.S3SecretAccessKey] = "wrong-secret", "wrong-secret"
 	f.run()
 	failures(delivery.Mail, "535")
 	failures(delivery.S3, "SignatureDoesNotMatch")

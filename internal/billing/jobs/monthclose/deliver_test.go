@@ -18,6 +18,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/podsecret"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -301,7 +302,7 @@ func TestCredentials(t *testing.T) {
 		return true
 	}
 	const wrong, token = "wrong-password", "session-token"
-	f.secrets[smtpPassword], f.secrets[s3SessionToken] = wrong, token
+	f.secrets[smtpPassword], f.secrets[podsecret.S3SessionToken] = wrong, token
 	f.run()
 	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 8", "cannot log in to 127.0.0.1:", "535", "is not one mail address")
 	f.wantNoSecret(wrong, token, testPassword, "Credential="+testUser, base64.StdEncoding.EncodeToString([]byte("\x00"+testUser+"\x00"+wrong)))
@@ -315,11 +316,11 @@ func TestCredentials(t *testing.T) {
 	// Without its Secret, the bucket gets no request, whatever credentials the environment has.
 	t.Setenv("AWS_ACCESS_KEY_ID", testUser)
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testPassword)
-	servers.onPut, f.secrets[smtpPassword], f.secrets[s3SecretAccessKey] = nil, testPassword, ""
+	servers.onPut, f.secrets[smtpPassword], f.secrets[podsecret.S3SecretAccessKey] = nil, testPassword, ""
 	f.run()
 	f.wantCondition(v1alpha1.TypeDelivered, v1alpha1.ReasonDeliveryFailed, "failed deliveries: 2", `create Secret "s3" in namespace "finops" with the key AWS_SECRET_ACCESS_KEY`)
 
-	f.secrets[s3SecretAccessKey] = testPassword
+	f.secrets[podsecret.S3SecretAccessKey] = testPassword
 	older := f.pod()
 	f.spec().Delivery.S3.CredentialsSecret = "other"
 	f.pod()
@@ -338,7 +339,7 @@ func TestUnknownAuthorityNamesCASecret(t *testing.T) {
 	f.customer("a", "a@a.example")
 	f.deliverTo()
 	f.spec().Delivery.S3.CASecret, f.spec().Delivery.Mail.CASecret = "", ""
-	delete(f.secrets, s3CA)
+	delete(f.secrets, podsecret.S3CA)
 	delete(f.secrets, smtpCA)
 	f.run()
 	all, err := f.queue.List(t.Context(), deliveries.Filter{})

@@ -34,6 +34,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/deliveries"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/podsecret"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
@@ -126,7 +127,7 @@ func (f *fixture) pod() *Job {
 	f.must(f.kube.Update(f.t.Context(), f.job))
 	env := map[string]string{
 		"COSTJOB_NAMESPACE": f.job.Namespace, "COSTJOB_NAME": f.job.Name, "POSTGRES_CONNECTION_STRING": f.DSN,
-		SecretsVariable: SecretNames(SecretKeys(f.spec().Delivery)),
+		podsecret.NamesVariable: SecretKeys(f.spec().Delivery).Names(),
 	}
 	settings, err := FromEnvironment(func(name string) string { return env[name] + f.secrets[name] })
 	f.must(err)

@@ -67,7 +67,7 @@ func (r *run) mailChannel(ctx context.Context) (prepareFunc, error) {
 
 func (r *run) sender() (*smtp.Sender, error) {
 	spec := r.spec.Delivery.Mail
-	secrets, err := r.secrets(delivery.Mail)
+	secrets, err := r.secrets(mailKeys(r.spec.Delivery.Mail))
 	if err != nil {
 		return nil, err
 	}

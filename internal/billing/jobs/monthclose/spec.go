@@ -14,6 +14,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/clients/smtp"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
+	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/statement"
 )
 
@@ -148,6 +149,9 @@ func Due(j *v1alpha1.CostJob, created time.Time) time.Time {
 	end := bill.MonthOf(created).Start()
 	if next != "" {
 		end = monthOf(next).End()
+	}
+	if last := j.Status.LastSuccessfulExecutionTime; last != nil && j.GetCondition(v1alpha1.TypeMonthClosed).Reason == ReasonWaitingForCloudBill {
+		created = hour.Later(created, last.Time) // That run found the month not yet due.
 	}
 	if due := end.Add(grace(j.Spec.MonthClose)); due.After(created) {
 		return due

@@ -18,6 +18,7 @@ import (
 	"sync"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/podsecret"
 )
 
 const testUser, testPassword = "user-4711", "password-0815"
@@ -63,7 +64,7 @@ func (f *fixture) configure(s3URL string, port int, security, user, password, ca
 		S3:   &v1alpha1.S3Delivery{Endpoint: s3URL, Bucket: "billing", CredentialsSecret: "s3", CASecret: "ca"},
 		Mail: &v1alpha1.MailDelivery{Host: "127.0.0.1", Port: int32(port), TLS: security, From: "billing@platform.example", CredentialsSecret: "smtp", CASecret: "ca"},
 	}
-	f.secrets = map[string]string{s3AccessKeyID: user, s3SecretAccessKey: password, s3CA: ca, smtpUsername: user, smtpPassword: password, smtpCA: ca}
+	f.secrets = map[string]string{podsecret.S3AccessKeyID: user, podsecret.S3SecretAccessKey: password, podsecret.S3CA: ca, smtpUsername: user, smtpPassword: password, smtpCA: ca}
 }
 
 func (s *standIns) ServeHTTP(w http.ResponseWriter, r *http.Request) {

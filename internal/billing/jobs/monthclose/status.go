@@ -8,10 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
@@ -19,11 +17,14 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/delivery"
-	"github.com/provider-finops/provider-finops/internal/kube"
 )
 
 // ReasonMonthClosed is the event for a month whose deliveries are queued.
 const ReasonMonthClosed = "MonthClosed"
+
+// ReasonWaitingForCloudBill is the reason of MonthClosed=True while only the completeAfter of a
+// cloud's bill keeps a month open.
+const ReasonWaitingForCloudBill = "WaitingForCloudBill"
 
 // maxListed is how many subjects of one reason, or failed deliveries, a message names.
 const maxListed = 3
@@ -39,6 +40,10 @@ func (r *run) reportClose(ctx context.Context, p *progress) error {
 	case p.err != nil:
 		closed = falseCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseFailed, p.err.Error())
 		r.emit(ctx, execution.Warning(v1alpha1.ReasonCloseFailed, p.err.Error()))
+	case statements.WaitsForCloud(p.blockers):
+		closed.Reason = ReasonWaitingForCloudBill
+		closed.Message = fmt.Sprintf("%s waits: %s", p.next, strings.Join(lines, "\n"))
+		blockers = nil
 	case len(lines) > 0:
 		intro := fmt.Sprintf("cannot close %s: ", p.next)
 		closed = falseCondition(v1alpha1.TypeMonthClosed, v1alpha1.ReasonCloseBlocked, intro+strings.Join(lines, "\n")+
@@ -192,30 +197,10 @@ func falseCondition(kind, reason, message string) metav1.Condition {
 
 // updateStatus applies change to the current CostJob, and writes the status if it differs.
 func (r *run) updateStatus(ctx context.Context, change func(*v1alpha1.CostJob, *v1alpha1.MonthCloseStatus)) error {
-	ctx, cancel := context.WithTimeout(ctx, r.Settings.StatusUpdate)
-	defer cancel()
-	err := kube.RetryOnConflict(func() error {
-		var j v1alpha1.CostJob
-		if err := r.Kube.Get(ctx, r.Settings.CostJob, &j); err != nil {
-			return err
-		}
-		if j.UID != r.CostJob.UID {
-			return nil
-		}
-		before := j.DeepCopy()
-		j.Generation = r.CostJob.Generation // The conditions are those of the spec that this run has read.
+	return execution.UpdateStatus(ctx, r.Kube, r.CostJob, r.Settings.StatusUpdate, func(j *v1alpha1.CostJob) {
 		j.Status.MonthClose = cmp.Or(j.Status.MonthClose, &v1alpha1.MonthCloseStatus{})
-		change(&j, j.Status.MonthClose)
-		j.Generation = before.Generation
-		if equality.Semantic.DeepEqual(j.Status, before.Status) {
-			return nil
-		}
-		return r.Kube.Status().Patch(ctx, &j, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		change(j, j.Status.MonthClose)
 	})
-	if err != nil {
-		return fmt.Errorf("cannot write the status of CostJob %q: %w", r.Settings.CostJob, err)
-	}
-	return nil
 }
 
 func (r *run) emit(ctx context.Context, e execution.Event) {

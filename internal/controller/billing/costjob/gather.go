@@ -1,6 +1,7 @@
 package costjob
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -50,7 +51,7 @@ func (e *external) gather(ctx context.Context, j *v1alpha1.CostJob) (plan, error
 		return plan{}, &configError{reasonNameTooLong, "a CronJob name has at most " + strconv.Itoa(maxCronJobName) + " characters, and " +
 			strconv.Quote(cronJobName(j)) + " has " + strconv.Itoa(len(cronJobName(j)))}
 	}
-	if err := checkMonthClose(j); err != nil {
+	if err := cmp.Or(checkMonthClose(j), checkCloudCosts(j)); err != nil {
 		return plan{}, err
 	}
 	if err := e.settings.checkSource(j); err != nil {

@@ -35,6 +35,7 @@ func (collector) Describe(out chan<- *prometheus.Desc) {
 	out <- openDeliveries
 	out <- heldTotals
 	out <- failedDrafts
+	out <- cloudFaults
 }
 
 // Collect implements prometheus.Collector.
@@ -46,6 +47,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	c.collectMonthClose(out, jobs.Items)
 	for i := range jobs.Items {
 		j := &jobs.Items[i]
+		collectCloudCosts(out, j)
 		labels := []string{j.Namespace, j.Name, string(j.Spec.Type)}
 		if t := j.Status.LastSuccessfulExecutionTime; t != nil {
 			out <- prometheus.MustNewConstMetric(lastSuccess, prometheus.GaugeValue, float64(t.Unix()), labels...)

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
@@ -87,21 +86,6 @@ func checkMonthClose(j *v1alpha1.CostJob) error {
 		return &configError{v1alpha1.ReasonInvalidSpec, err.Error()}
 	}
 	return nil
-}
-
-// deliveryEnv refers to the user's Secrets, so that the pods need no permission to read any.
-func deliveryEnv(j *v1alpha1.CostJob) []corev1.EnvVar {
-	if j.Spec.MonthClose == nil {
-		return nil
-	}
-	keys := monthclose.SecretKeys(j.Spec.MonthClose.Delivery)
-	env := []corev1.EnvVar{{Name: monthclose.SecretsVariable, Value: monthclose.SecretNames(keys)}}
-	for _, k := range keys {
-		env = append(env, corev1.EnvVar{Name: k.Variable, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
-			LocalObjectReference: corev1.LocalObjectReference{Name: k.Secret}, Key: k.Key, Optional: new(true),
-		}}})
-	}
-	return env
 }
 
 // minDeadlineSeconds returns the least activeDeadlineSeconds of a CostJob's type.

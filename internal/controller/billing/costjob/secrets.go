@@ -14,6 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/cloudcosts"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/monthclose"
+	"github.com/provider-finops/provider-finops/internal/billing/jobs/podsecret"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
 	"github.com/provider-finops/provider-finops/internal/controller/reconciler"
@@ -72,7 +75,7 @@ func (s Settings) source(j *v1alpha1.CostJob) []setting {
 	switch {
 	case j.Spec.Type == v1alpha1.CostJobTypeCustomMeterCollection:
 		all = []setting{{prometheusURL, s.Prometheus.URL}, {prometheusToken, s.Prometheus.Token}, {prometheusHeaders, s.Prometheus.Headers}}
-	case j.Spec.Type == v1alpha1.CostJobTypeMonthClose:
+	case j.Spec.Type == v1alpha1.CostJobTypeMonthClose, j.Spec.Type == v1alpha1.CostJobTypeCloudCostCollection:
 		return nil
 	case objects.QueriesOpenCost(j):
 		all = append(all, setting{openCostToken, s.OpenCostToken})
@@ -152,4 +155,24 @@ func (e *external) applySecret(ctx context.Context, s *corev1.Secret) error {
 	}
 
 	return errors.Wrapf(e.client.Update(ctx, s, owner), "cannot update Secret %q", key)
+}
+
+// userSecretsEnv refers to the Secrets that the spec names, so that the pods need no permission to read any.
+func userSecretsEnv(j *v1alpha1.CostJob) []corev1.EnvVar {
+	var keys podsecret.Keys
+	switch {
+	case j.Spec.MonthClose != nil:
+		keys = monthclose.SecretKeys(j.Spec.MonthClose.Delivery)
+	case j.Spec.CloudCosts != nil:
+		keys = cloudcosts.SecretKeys(j.Spec.CloudCosts)
+	default:
+		return nil
+	}
+	env := []corev1.EnvVar{{Name: podsecret.NamesVariable, Value: keys.Names()}}
+	for _, k := range keys {
+		env = append(env, corev1.EnvVar{Name: k.Variable, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
+			LocalObjectReference: corev1.LocalObjectReference{Name: string(k.Secret)}, Key: k.Key, Optional: new(true),
+		}}})
+	}
+	return env
 }

@@ -162,6 +162,9 @@ func mode(t v1alpha1.CostJobType) string {
 	if t == v1alpha1.CostJobTypeMonthClose {
 		return "closejob"
 	}
+	if t == v1alpha1.CostJobTypeCloudCostCollection {
+		return "cloudjob"
+	}
 
 	return "cronjob"
 }
@@ -222,7 +225,7 @@ func (s Settings) env(j *v1alpha1.CostJob) []corev1.EnvVar {
 		}
 	}
 
-	return append(env, deliveryEnv(j)...)
+	return append(env, userSecretsEnv(j)...)
 }
 
 // mergeEnv overrides template variables by name. It replaces whole entries,
