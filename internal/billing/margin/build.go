@@ -25,6 +25,7 @@ type builder struct {
 	first time.Time // The hour of the cluster's first record.
 
 	uncharged []bill.Period // In which a Subscription lacks its charges.
+	platforms unbilled.Platforms
 
 	versions map[int64]*bill.Version
 	loader   *month.Loader // Nil unless the keys include the account.
@@ -51,6 +52,9 @@ func Build(ctx context.Context, snap *store.Snapshot, q Query, now time.Time) (R
 		return Report{}, err
 	}
 	if err := b.readCustomers(ctx); err != nil {
+		return Report{}, err
+	}
+	if b.platforms, err = unbilled.ReadPlatforms(ctx, snap, q.Period, now); err != nil {
 		return Report{}, err
 	}
 	for _, p := range q.Period.Split(false) {
@@ -93,23 +97,45 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 	if err != nil {
 		return err
 	}
+	if err := b.addCloud(ctx, p); err != nil {
+		return err
+	}
+	hours, err := b.addOpenCost(ctx, p)
+	if err != nil {
+		return err
+	}
+	billed, err := b.addClusterBill(p, slices.ContainsFunc(hours, func(h hourState) bool { return h.Stored || h.hasIdle }))
+	if err != nil {
+		return err
+	}
+	for _, h := range hours {
+		h.billed = billed
+		b.addHour(h)
+	}
+	return nil
+}
+
+// addOpenCost adds OpenCost's cost of a period within one month, and returns the hours since the
+// cluster's first record.
+func (b *builder) addOpenCost(ctx context.Context, p bill.Period) (states []hourState, _ error) {
+	month := p.Month()
 	if p.From.Before(b.first) {
 		p.From = b.first
 	}
 	if !p.From.Before(p.To) {
-		return nil
+		return nil, nil
 	}
-	costs, hours, err := unbilled.Costs(ctx, b.snap, p, b.now)
+	costs, hours, err := unbilled.Costs(ctx, b.snap, p, b.platforms.Pooled(month), b.now)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for owner, amount := range costs {
 		version, err := b.version(ctx, owner.VersionID, month)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if err := b.addCost(month, owner, version, amount); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	type idleRow struct {
@@ -124,7 +150,7 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 		return b.addIdle(month, bill.Entry{Meter: r.Meter, Currency: r.Currency, Amount: r.Amount})
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for _, h := range hours {
 		end := h.Start.Add(hour.Length)
@@ -132,12 +158,12 @@ func (b *builder) addMonth(ctx context.Context, p bill.Period) error {
 		if row.OwnPrices && (h.AssumedCurrency == "" || h.AssumedCurrency == cloudCurrency) {
 			h.AssumedCurrency = row.Currency
 		}
-		b.addHour(hourState{
+		states = append(states, hourState{
 			CostHour: h, hasIdle: hasIdle, ended: !b.now.Before(end),
 			uncharged: slices.ContainsFunc(b.uncharged, func(p bill.Period) bool { return p.From.Before(end) && p.To.After(h.Start) }),
 		})
 	}
-	return nil
+	return states, nil
 }
 
 // version returns a Subscription's version with its account in a month. It returns nil if the

@@ -1,5 +1,5 @@
-// Package margin compares what a cluster bills with OpenCost's cost of running it. It covers
-// all tenants, so only platform operators may read it.
+// Package margin compares what a cluster bills with OpenCost's cost of running it and with the
+// cloud's bill. It covers all tenants, so only platform operators may read it.
 package margin
 
 import (
@@ -24,6 +24,18 @@ type Report struct {
 	// Provisional is the part of the revenue that may change.
 	Provisional bill.Sums `json:"provisional"`
 	Gaps        []Gap     `json:"gaps"`
+
+	ClusterBills []ClusterBill `json:"clusterBills,omitempty"` // Oldest first.
+}
+
+// A ClusterBill is the sum of a month's rows that are excluded from the cloud costs as the cluster's own.
+type ClusterBill struct {
+	Month bill.Month `json:"month"`
+	Cost  bill.Sums  `json:"cost"`
+
+	// Counted means that OpenCost has no cost of the month, so that this one is a part of
+	// [Figures.Cloud]. Otherwise it is only for comparison, because OpenCost's is for the same resources.
+	Counted bool `json:"counted"`
 }
 
 // An Item holds the figures of one combination of the keys. Values in parentheses stand for
@@ -42,12 +54,17 @@ type Figures struct {
 	Revenue bill.Sums `json:"revenue"` // As on the bill or accrued, before prepaid credit.
 
 	Cost     *bill.Sums `json:"cost"`     // OpenCost's cost of the workloads.
-	Unbilled *bill.Sums `json:"unbilled"` // The part of Cost that no Subscription pays a meter for.
+	Unbilled *bill.Sums `json:"unbilled"` // The part of Cost that neither a Subscription nor a SharedCost pays a meter for.
 	Idle     *bill.Sums `json:"idle"`     // The cost of unused node capacity. Cost excludes it.
 
-	// Margin is Revenue - Cost - Idle. It is nil if none of the Hours has a cost, or if the
-	// cost's currency is in doubt (see OwnPrices). It is too high if some hours lack a cost or an
-	// idle cost, too low if some lack revenue, and no bound if both apply.
+	// These are set only if there is a cloud's bill: its costs without any factor, and the part of
+	// them that neither a Subscription nor a SharedCost pays. See also [ClusterBill].
+	Cloud         *bill.Sums `json:"cloud,omitempty"`
+	CloudUnbilled *bill.Sums `json:"cloudUnbilled,omitempty"`
+
+	// Margin is Revenue - Cost - Idle - Cloud. It is nil if none of the Hours has a cost or a cloud's
+	// bill, or if the cost's currency is in doubt (see OwnPrices). It is too high if some hours lack
+	// a cost or an idle cost, too low if some lack revenue, and no bound if both apply.
 	Margin *bill.Sums `json:"margin"`
 
 	// Percent is Margin's share of Revenue, such as "12.5". It is empty unless all amounts

@@ -20,6 +20,8 @@ const (
 	idleCapacity   = "(idle)"
 	noSubscription = "(no subscription)"
 	notAttributed  = "(not attributed)"
+	sharedCosts    = "(shared costs)"
+	ownCluster     = "(cluster)" // Also a value of the key meter.
 )
 
 // kindLabels are the values of the key meter for the kinds of cost without one.
@@ -47,18 +49,25 @@ type table struct {
 
 	months map[bill.Month]*knowledge // The zero Month is the whole period.
 	gaps   []Gap
+
+	clusterBills []ClusterBill
 }
 
 type row struct {
 	keys                          map[bill.Key]string
 	revenue, cost, unbilled, idle bill.Sums
+	cloud, cloudUnbilled          bill.Sums
 }
+
+// A column selects one of a row's sums.
+type column func(*row) *bill.Sums
 
 // knowledge is the Coverage of some hours, and whether any has a cost or an idle cost.
 type knowledge struct {
 	Coverage
 
 	cost, idle bool
+	cloud      bool // A cloud's bill counts in them.
 
 	otherCurrency bool // OpenCost's own prices are recorded in a currency that they are unlikely to have.
 }
@@ -69,7 +78,7 @@ func newTable(keys []bill.Key) *table {
 
 // add adds an entry to a column of its row and of the total. customer replaces the values
 // of a missing Version.
-func (t *table) add(month bill.Month, e bill.Entry, customer string, column func(*row) *bill.Sums) error {
+func (t *table) add(month bill.Month, e bill.Entry, customer string, column column) error {
 	if e.Amount == 0 {
 		return nil
 	}
@@ -115,13 +124,17 @@ func (t *table) addRevenue(month bill.Month, e bill.Entry, provisional bill.Micr
 func (t *table) addCost(month bill.Month, owner unbilled.CostOwner, version *bill.Version, amount bill.Micros) error {
 	e := bill.Entry{Version: version, Meter: string(owner.Kind), Currency: owner.Currency, Amount: amount}
 	customer := noSubscription
-	if owner.Unknown {
+	switch {
+	case owner.Unknown:
 		customer = notAttributed
+	case owner.Pooled:
+		customer = sharedCosts
+		e.Version = nil
 	}
 	if err := t.add(month, e, customer, func(r *row) *bill.Sums { return &r.cost }); err != nil {
 		return err
 	}
-	if owner.Metered || owner.Unknown {
+	if owner.Metered || owner.Unknown || owner.Pooled {
 		return nil
 	}
 	return t.add(month, e, customer, func(r *row) *bill.Sums { return &r.unbilled })
@@ -136,7 +149,12 @@ type hourState struct {
 	unbilled.CostHour
 
 	hasIdle, uncharged, ended bool
+
+	billed bool // Its cost, including the idle cost, is on the cloud's bill.
 }
+
+func (h hourState) lacksCost() bool { return !h.Whole && !h.billed }
+func (h hourState) lacksIdle() bool { return !h.hasIdle && !h.billed }
 
 // add counts an hour. One that has not ended cannot be complete, and lacks nothing.
 func (k *knowledge) add(h hourState) {
@@ -147,10 +165,10 @@ func (k *knowledge) add(h hourState) {
 		return
 	}
 	k.Hours++
-	if !h.Whole {
+	if h.lacksCost() {
 		k.HoursWithoutCost++
 	}
-	if !h.hasIdle {
+	if h.lacksIdle() {
 		k.HoursWithoutIdle++
 	}
 	if h.uncharged {
@@ -158,16 +176,25 @@ func (k *knowledge) add(h hourState) {
 	}
 }
 
-// addHour records what is known about an hour. Call it in their order.
-func (t *table) addHour(h hourState) {
-	month := bill.MonthOf(h.Start)
+func (t *table) month(month bill.Month) *knowledge {
 	if t.months[month] == nil {
 		t.months[month] = &knowledge{}
 	}
+	return t.months[month]
+}
+
+// noteCloud records that a month has a cloud's bill.
+func (t *table) noteCloud(month bill.Month) {
+	t.months[0].cloud = true
+	t.month(month).cloud = true
+}
+
+// addHour records what is known about an hour. Call it in their order.
+func (t *table) addHour(h hourState) {
 	t.months[0].add(h)
-	t.months[month].add(h)
+	t.month(bill.MonthOf(h.Start)).add(h)
 	for reason, applies := range map[GapReason]bool{
-		NoCost: !h.Stored, PartialCost: h.Stored && !h.Whole, NoIdleCost: !h.hasIdle, NotAttributed: h.Unattributed,
+		NoCost: !h.Stored && h.lacksCost(), PartialCost: h.Stored && h.lacksCost(), NoIdleCost: h.lacksIdle(), NotAttributed: h.Unattributed,
 		NoRevenue: h.uncharged, OwnPrices: h.AssumedCurrency != "",
 	} {
 		if !applies || !h.ended && reason != OwnPrices {
@@ -185,7 +212,7 @@ func (t *table) addHour(h hourState) {
 // report returns the figures, or money.ErrOverflow.
 func (t *table) report() (Report, error) {
 	slices.SortFunc(t.gaps, func(a, b Gap) int { return cmp.Or(a.From.Compare(b.From), cmp.Compare(a.Reason, b.Reason)) })
-	r := Report{By: t.keys, Items: make([]Item, 0, len(t.rows)), Provisional: t.provisional, Prepaid: t.prepaid, Gaps: t.gaps}
+	r := Report{By: t.keys, Items: make([]Item, 0, len(t.rows)), Provisional: t.provisional, Prepaid: t.prepaid, Gaps: t.gaps, ClusterBills: t.clusterBills}
 	var err error
 	r.Total, err = t.total.figures(*t.months[0])
 	if err != nil {
@@ -242,7 +269,8 @@ func (r *row) applies() (hasCost, hasIdle bool) {
 func (r *row) figures(k knowledge) (Figures, error) {
 	f := Figures{Revenue: r.revenue, Coverage: k.Coverage}
 	hasCost, hasIdle := r.applies()
-	if !hasCost && k.cost {
+	known := k.cost || k.cloud
+	if !hasCost && known {
 		f.HoursWithoutCost = 0
 	}
 	if !hasIdle {
@@ -255,21 +283,32 @@ func (r *row) figures(k knowledge) (Figures, error) {
 	if hasIdle && k.idle {
 		f.Idle = &r.idle
 	}
-	if !k.cost || k.otherCurrency && (hasCost || hasIdle) {
+	if k.cloud {
+		f.Cloud = &r.cloud
+		f.CloudUnbilled = &r.cloudUnbilled
+	}
+	if !known || k.otherCurrency && (hasCost || hasIdle) {
 		return f, nil
 	}
-	margin, err := r.revenue.Minus(r.cost)
-	if err != nil {
-		return Figures{}, err
-	}
-	margin, err = margin.Minus(r.idle)
+	margin, percent, err := r.margin()
 	if err != nil {
 		return Figures{}, err
 	}
 	f.Margin = &margin
-	if all := bill.Currencies(r.revenue, r.cost, r.idle); len(all) == 1 && r.revenue[all[0]] > 0 {
-		share := big.NewRat(int64(margin[all[0]]), int64(r.revenue[all[0]]))
-		f.Percent = share.Mul(share, big.NewRat(100, 1)).FloatString(1)
-	}
+	f.Percent = percent
 	return f, nil
+}
+
+func (r *row) margin() (margin bill.Sums, percent string, err error) {
+	margin = r.revenue
+	for _, spent := range []bill.Sums{r.cost, r.idle, r.cloud} {
+		if margin, err = margin.Minus(spent); err != nil {
+			return nil, "", err
+		}
+	}
+	if all := bill.Currencies(r.revenue, r.cost, r.idle, r.cloud); len(all) == 1 && r.revenue[all[0]] > 0 {
+		share := big.NewRat(int64(margin[all[0]]), int64(r.revenue[all[0]]))
+		percent = share.Mul(share, big.NewRat(100, 1)).FloatString(1)
+	}
+	return margin, percent, nil
 }

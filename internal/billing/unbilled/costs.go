@@ -25,6 +25,7 @@ type CostOwner struct {
 	VersionID int64 // Of the Subscription that selects the workloads, or zero.
 	Metered   bool  // Its Offering has the meter.
 	Unknown   bool  // Retention has dropped the allocations that would tell.
+	Pooled    bool  // No Subscription pays for the meter, but the recipients of a SharedCost do.
 }
 
 // A CostHour says what is known about the cost of an hour.
@@ -38,11 +39,11 @@ type CostHour struct {
 }
 
 // Costs divides OpenCost's cost of at most a month among the Subscriptions. It also returns the
-// hours that have started by now.
+// hours that have started by now. pooled is the month's result of [Platforms.Pooled].
 //
 // A namespace's cost is divided by time if sources select only all of it, which needs no
 // allocations. Otherwise each day's cost is divided by the larger of usage and request.
-func Costs(ctx context.Context, snap *store.Snapshot, period bill.Period, now time.Time) (map[CostOwner]bill.Micros, []CostHour, error) {
+func Costs(ctx context.Context, snap *store.Snapshot, period bill.Period, pooled []string, now time.Time) (map[CostOwner]bill.Micros, []CostHour, error) {
 	hours, err := readHours(ctx, snap, period, now)
 	if err != nil {
 		return nil, nil, err
@@ -50,7 +51,7 @@ func Costs(ctx context.Context, snap *store.Snapshot, period bill.Period, now ti
 	if len(hours) == 0 {
 		return nil, nil, nil
 	}
-	d := &costDivider{snap: snap, sums: map[CostOwner]bill.Micros{}, owners: map[string][]*span{}}
+	d := &costDivider{snap: snap, pooled: pooled, sums: map[CostOwner]bill.Micros{}, owners: map[string][]*span{}}
 	if d.spans, err = readSpans(ctx, snap, hours); err != nil {
 		return nil, nil, err
 	}
@@ -75,6 +76,7 @@ const hoursPerDay = 24
 
 type costDivider struct {
 	snap    *store.Snapshot
+	pooled  []string
 	spans   []span
 	index   charge.SourceIndex[*span]
 	divided map[string]bool    // The namespaces in which sources select single workloads; "" stands for all.
@@ -112,6 +114,7 @@ func (d *costDivider) addDay(ctx context.Context, hours []storedHour) ([]CostHou
 		}
 		for i, namespace := range c.Namespaces {
 			owner := CostOwner{Kind: c.Kind, Currency: c.Currency}
+			owner.Pooled = meter.Known(c.Kind) && slices.Contains(d.pooled, namespace)
 			amount := money.Micros(c.Amounts[i])
 			if err := d.bound.Add(c.Currency, bill.Micros(max(amount, -amount))); err != nil {
 				return err
@@ -256,6 +259,7 @@ func (d *costDivider) add(owner CostOwner, amount money.Micros, payers []*span) 
 	}
 	owner.Metered = slices.ContainsFunc(payers, metered)
 	if owner.Metered {
+		owner.Pooled = false
 		payers = slices.DeleteFunc(payers, func(s *span) bool { return !metered(s) })
 	}
 	slices.SortFunc(payers, compareSpans)

@@ -82,7 +82,9 @@ func eachSources(ctx context.Context, snap *store.Snapshot, spans []span, visit 
 // addSeries adds one hour of a series.
 func (t *tally) addSeries(s *charge.Series, index charge.SourceIndex[*span]) error {
 	return eachSelection(s, index, func(selection charge.Selection, payers []Subscription) {
-		t.addSelection(s.Namespace, selection, payers, bill.Period{From: s.Hour, To: s.Hour.Add(hour.Length)})
+		if !t.addPooled(s.Namespace, s.Hour, selection) {
+			t.addSelection(s.Namespace, selection, payers, bill.Period{From: s.Hour, To: s.Hour.Add(hour.Length)})
+		}
 	})
 }
 
@@ -131,7 +133,8 @@ func (t *tally) addSelection(namespace string, s charge.Selection, payers []Subs
 	}
 }
 
-// addDeclared adds the quantities that Subscriptions declared for their final hours.
+// addDeclared adds the quantities that Subscriptions declared for their final hours. No pool has
+// them, because they are no cost of the platform.
 func (t *tally) addDeclared(ctx context.Context, l *ledger, spans []span, covered coverage) error {
 	uids := uidsOf(spans)
 	declarations, err := postgres.Declarations(ctx, t.snap.Tx, t.snap.ClusterID, uids)

@@ -1,6 +1,7 @@
-// Package unbilled finds the usage that no Subscription pays for, or that several do, and
-// whose usage OpenCost's cost is for. It always reads the whole cluster and names the
-// Subscriptions of all tenants, so the billing API must not serve it to tenants.
+// Package unbilled finds the usage and cloud costs that no Subscription pays for, the usage that
+// several do, and whose usage OpenCost's cost is for. It also counts the usage that SharedCosts
+// pool. It always reads the whole cluster and names the Subscriptions of all tenants, so the
+// billing API must not serve it to tenants.
 package unbilled
 
 import (
@@ -23,11 +24,16 @@ import (
 // are at the rates of each hour's PriceBook, without margins.
 type Report struct {
 	bill.Period
+	Monthly
 
 	Hours  int     `json:"hours"` // The number of hours covered.
 	Gaps   []Gap   `json:"gaps"`
 	Meters []Total `json:"meters"`
 	Items  []Item  `json:"items"`
+
+	// Pooled is the unclaimed usage that the recipients of SharedCosts pay. Items and Meters do
+	// not count it as unclaimed.
+	Pooled []Item `json:"pooled,omitempty"`
 
 	// Unused lists the selected namespaces that had no workload.
 	Unused []string `json:"-"`
@@ -62,6 +68,10 @@ type Item struct {
 	Reason    charge.LeakReason `json:"reason"`
 
 	Subscriptions []Subscription `json:"subscriptions"`
+
+	// SharedCost names the one that pools the usage. With BilledTwice, its month was closed before
+	// a Subscription turned out to pay the usage too.
+	SharedCost string `json:"sharedCost,omitempty"`
 }
 
 // A Subscription selects the usage of an Item.
@@ -76,8 +86,11 @@ func (i Item) Source() meter.Name { return i.Meter.WithClass(i.Class) }
 // Where returns the namespace, or a placeholder for series without one.
 func (i Item) Where() string { return cmp.Or(i.Namespace, "<none>") }
 
-// Names lists the Subscriptions of the item. It counts those beyond limit.
+// Names lists the Subscriptions of the item, or its SharedCost. It counts those beyond limit.
 func (i Item) Names(limit int) string {
+	if i.SharedCost != "" {
+		return "SharedCost " + i.SharedCost
+	}
 	names := make([]string, len(i.Subscriptions))
 	for n, s := range i.Subscriptions {
 		names[n] = s.Name
@@ -101,6 +114,9 @@ func Build(ctx context.Context, snap *store.Snapshot, period bill.Period, now ti
 	}
 	l, err := t.readLedger(ctx, period)
 	if err != nil {
+		return Report{}, err
+	}
+	if err := t.readPools(ctx, period, now); err != nil {
 		return Report{}, err
 	}
 	covered := coverage{}
@@ -129,26 +145,31 @@ func Build(ctx context.Context, snap *store.Snapshot, period bill.Period, now ti
 			Unrated: t.amount(m, c.Unbilled.Of(charge.NoRate)), BilledTwice: t.amount(m, c.Unbilled.Of(charge.BilledTwice)),
 		})
 	}
-	r.Items = t.sortedItems()
+	r.Items = t.sorted(t.items)
+	if pooled := t.pooledItems(l); len(pooled) > 0 {
+		r.Pooled = pooled
+	}
+	r.Monthly = t.pools.platforms.monthly(period, snap.Scope)
 	if t.err != nil {
 		return Report{}, t.err
 	}
 	return r, nil
 }
 
-// sortedItems returns the items by namespace, meter and reason.
-func (t *tally) sortedItems() []Item {
-	keys := slices.SortedFunc(maps.Keys(t.items), func(a, b itemKey) int {
-		return cmp.Or(cmp.Compare(a.namespace, b.namespace), meter.Compare(a.meter, b.meter), cmp.Compare(a.reason, b.reason), cmp.Compare(a.payers, b.payers))
+// sorted returns items by namespace, meter and reason.
+func (t *tally) sorted(sums map[itemKey]*itemSum) []Item {
+	keys := slices.SortedFunc(maps.Keys(sums), func(a, b itemKey) int {
+		return cmp.Or(cmp.Compare(a.namespace, b.namespace), meter.Compare(a.meter, b.meter), cmp.Compare(a.reason, b.reason),
+			cmp.Compare(a.payers, b.payers), cmp.Compare(a.sharedCost, b.sharedCost))
 	})
 	items := make([]Item, len(keys))
 	for i, k := range keys {
-		sum := t.items[k]
+		sum := sums[k]
 		subscriptions := slices.AppendSeq([]Subscription{}, maps.Keys(sum.subscriptions))
 		slices.SortFunc(subscriptions, func(a, b Subscription) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID)) })
 		items[i] = Item{
 			Namespace: k.namespace, Meter: k.meter.Meter(), Class: k.meter.Class(), Reason: k.reason,
-			Amount: t.amount(k.meter, sum.leaks), Period: sum.period, Subscriptions: subscriptions,
+			Amount: t.amount(k.meter, sum.leaks), Period: sum.period, Subscriptions: subscriptions, SharedCost: k.sharedCost,
 		}
 	}
 	return items

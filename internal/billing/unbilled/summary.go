@@ -47,6 +47,7 @@ type Summary struct {
 	Hours     int // The number of hours covered.
 	Unchecked int // Hours left out: they exceed maxSummaryRows or were dropped.
 	Findings  []Finding
+	Cloud     []CloudItem // As in a Report.
 }
 
 // A Finding is the usage of one meter that leaks in one way.
@@ -135,6 +136,9 @@ func Summarize(ctx context.Context, snap *store.Snapshot, period bill.Period, no
 	if err != nil {
 		return Summary{}, err
 	}
+	if err := t.readPools(ctx, period, now); err != nil {
+		return Summary{}, err
+	}
 	covered := coverage{}
 	if err := t.addAllocations(ctx, t.addRecorded(hours, recorded, covered)); err != nil {
 		return Summary{}, err
@@ -143,7 +147,7 @@ func Summarize(ctx context.Context, snap *store.Snapshot, period bill.Period, no
 		return Summary{}, err
 	}
 	// t.err is ignored: a cost that overflows is reported at its cap, so that the other findings are not lost.
-	summary := Summary{Findings: t.findings()}
+	summary := Summary{Findings: t.findings(), Cloud: t.pools.platforms.monthly(period, store.Scope{}).Cloud}
 	_, summary.Unchecked = covered.count()
 	summary.Hours = len(covered) - summary.Unchecked
 	return summary, nil
@@ -157,6 +161,9 @@ func (t *tally) addRecorded(hours []storedHour, recorded map[time.Time][]recorde
 	hasExample := findingSet{}
 	for _, h := range slices.Backward(hours) {
 		claims := slices.DeleteFunc(recorded[h.Hour], func(c recordedClaim) bool { return c.Aggregation != h.Aggregation })
+		for i, c := range claims {
+			claims[i].Unbilled = WithoutPooled(c.Unbilled, c.Meter, t.pools.unclaimed[h.Hour.Unix()])
+		}
 		counted := len(claims) > 0
 		read := false
 		switch {
@@ -203,7 +210,7 @@ func (e findingSet) add(claims []recordedClaim) bool {
 }
 
 func (t *tally) findings() []Finding {
-	items := t.sortedItems()
+	items := t.sorted(t.items)
 	quantities := make(map[string]*big.Rat, len(items))
 	for _, i := range items {
 		quantities[i.Quantity] = parse(i.Quantity)

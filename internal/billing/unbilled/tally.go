@@ -9,6 +9,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
@@ -32,6 +33,8 @@ type tally struct {
 	catalog    meter.Catalog // Not set by Recount.
 	onlyCustom bool          // The cluster has custom meters, and no Subscription pays for a built-in one.
 
+	pools pooling // Not set by Recount.
+
 	claims     charge.Claims
 	items      map[itemKey]*itemSum
 	namespaces map[string]bool // Those with a workload.
@@ -40,10 +43,11 @@ type tally struct {
 }
 
 type itemKey struct {
-	namespace string
-	meter     meter.Name
-	reason    charge.LeakReason
-	payers    string // The sorted uids, only for BilledTwice.
+	namespace  string
+	meter      meter.Name
+	reason     charge.LeakReason
+	payers     string // The sorted uids, only for BilledTwice.
+	sharedCost string
 }
 
 type itemSum struct {
@@ -87,12 +91,14 @@ func (t *tally) addAllocations(ctx context.Context, hours []storedHour) error {
 	return nil
 }
 
-// allocationBatches yields the queries that cover sorted hours.
+// allocationBatches yields the queries that cover sorted hours. None spans two months, which can have
+// different pools.
 func allocationBatches(snap *store.Snapshot, spans []span, hours []storedHour) iter.Seq[postgres.UsageQuery] {
 	return func(yield func(postgres.UsageQuery) bool) {
 		for rest := hours; len(rest) > 0; {
 			q := postgres.UsageQuery{ClusterID: snap.ClusterID, Aggregation: rest[0].Aggregation, First: rest[0].Hour, End: rest[0].Hour}
-			for n := 0; n < maxBatchHours && len(rest) > 0 && rest[0].Hour.Equal(q.End) && rest[0].Aggregation == q.Aggregation; n++ {
+			limit := hour.Earlier(q.First.Add(maxBatchHours*hour.Length), bill.MonthOf(q.First).End())
+			for q.End.Before(limit) && len(rest) > 0 && rest[0].Hour.Equal(q.End) && rest[0].Aggregation == q.Aggregation {
 				q.End = q.End.Add(hour.Length)
 				rest = rest[1:]
 			}
@@ -110,6 +116,9 @@ func (t *tally) add(total postgres.Usage, spans []span) {
 	}
 	t.namespaces[total.Namespace] = true
 	for s := range total.Selections(func(payer int32) charge.Meters { return spans[payer].Meters }) {
+		if t.addPooled(total.Namespace, total.Hour, s) {
+			continue
+		}
 		t.claims.Add(s, total.SubscriptionIndex == postgres.Claimed, t.books)
 		leak, involved, found := s.Leak(t.books)
 		if !found {
@@ -122,6 +131,19 @@ func (t *tally) add(total postgres.Usage, spans []span) {
 		t.item(keyOf(total.Namespace, s.Meter, leak.Reason, subscriptions)).
 			add(leak, bill.Period{From: total.Hour, To: total.LastHour.Add(hour.Length)}, subscriptions)
 	}
+}
+
+// addPooled adds measured usage, unless a Subscription pays it or no pool selects its namespace.
+func (t *tally) addPooled(namespace string, h time.Time, s charge.Selection) (added bool) {
+	if !t.pools.has(namespace, h) {
+		return false
+	}
+	if leak, _, found := s.Leak(t.books); !found || !leak.Reason.Unclaimed() {
+		return false
+	}
+	t.namespaces[namespace] = true
+	t.claims.AddPooled(s)
+	return true
 }
 
 func keyOf(namespace string, m meter.Name, reason charge.LeakReason, subscriptions []Subscription) itemKey {

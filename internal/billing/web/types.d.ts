@@ -107,6 +107,8 @@ interface MarginFigures {
   cost: Sums | null;
   unbilled: Sums | null;
   idle: Sums | null;
+  cloud?: Sums;
+  cloudUnbilled?: Sums;
   margin: Sums | null;
   marginPercent?: string;
   hours: number;
@@ -116,6 +118,7 @@ interface MarginFigures {
 }
 
 interface Margins {
+  clusterBills?: { month: string; cost: Sums; counted: boolean }[];
   prepaid?: Sums;
   total: MarginFigures;
   items: (MarginFigures & { keys: Keys })[];

@@ -19,8 +19,8 @@ func newMarginCommand(o *options) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "margin",
 		Short: "Compare the cluster's revenue with OpenCost's cost",
-		Long: `Show what is billed, what OpenCost says the workloads and the idle capacity cost, and the
-difference. It covers the whole cluster, and is for platform operators.`,
+		Long: `Show what is billed, what OpenCost says the workloads and the idle capacity cost, what the
+cloud bills, and the difference. It covers the whole cluster, and is for platform operators.`,
 		Example: `  kubectl finops margin --period last-month
   kubectl finops margin --accrued --by account
   kubectl finops margin --database --from 2027-01 --to 2027-04 --by month -o csv`,
@@ -62,11 +62,16 @@ difference. It covers the whole cluster, and is for platform operators.`,
 
 func writeMarginTable(w io.Writer, r margin.Report, now time.Time) {
 	fmt.Fprintf(w, "Margin for %s (UTC), cluster %s\n\n", r.Range(), plugin.Printable(r.Cluster))
-	t := keyTable(r.By, "REVENUE", "WORKLOAD COST", "OF WHICH UNBILLED", "IDLE COST", "MARGIN", "%")
-	for i := range r.Items {
-		t.row(append(keyLabels(r.By, r.Items[i].Keys, ""), marginCells(r.Items[i].Figures)...)...)
+	withCloud := r.Total.Cloud != nil
+	titles := []string{"REVENUE", "WORKLOAD COST", "OF WHICH UNBILLED", "IDLE COST"}
+	if withCloud {
+		titles = append(titles, "CLOUD COST", "OF WHICH UNBILLED")
 	}
-	t.row(append(totalLabel(len(r.By)), marginCells(r.Total)...)...)
+	t := keyTable(r.By, append(titles, "MARGIN", "%")...)
+	for i := range r.Items {
+		t.row(append(keyLabels(r.By, r.Items[i].Keys, ""), marginCells(r.Items[i].Figures, withCloud)...)...)
+	}
+	t.row(append(totalLabel(len(r.By)), marginCells(r.Total, withCloud)...)...)
 	t.write(w)
 
 	notes := marginNotes(r, now)
@@ -84,6 +89,13 @@ func marginNotes(r margin.Report, now time.Time) (notes []string) {
 	}
 	if r.Total.Unbilled != nil && len(*r.Total.Unbilled) > 0 {
 		notes = append(notes, "UNBILLED is OpenCost's cost, which includes unused requests. The unbilled command prices only usage, at the PriceBook's rates.")
+	}
+	for _, b := range r.ClusterBills {
+		use := "WORKLOAD COST and IDLE COST are OpenCost's figures for the same resources, so the margin does not count it again."
+		if b.Counted {
+			use = "OpenCost has no cost of that month, so it is a part of CLOUD COST."
+		}
+		notes = append(notes, fmt.Sprintf("The cloud bills %s for the cluster itself in %s. %s", formatSums(b.Cost), b.Month, use))
 	}
 	if len(r.Prepaid) > 0 {
 		notes = append(notes, fmt.Sprintf("%s of the revenue is paid from prepaid credit, which the bill subtracts.", formatSums(r.Prepaid)))
@@ -114,7 +126,7 @@ func marginNotes(r margin.Report, now time.Time) (notes []string) {
 }
 
 // marginCells shows a margin that lacks some cost as an upper bound, unless it also lacks revenue.
-func marginCells(f margin.Figures) []any {
+func marginCells(f margin.Figures, withCloud bool) []any {
 	cell := func(sums *bill.Sums, missing int) number {
 		switch {
 		case sums != nil:
@@ -131,30 +143,47 @@ func marginCells(f margin.Figures) []any {
 	case f.Margin != nil && f.HoursWithoutRevenue == 0 && f.HoursWithoutCost+f.HoursWithoutIdle > 0:
 		result = "at most " + result
 	}
-	return []any{f.Revenue, cell(f.Cost, f.HoursWithoutCost), cell(f.Unbilled, f.HoursWithoutCost), cell(f.Idle, f.HoursWithoutIdle), result, number(f.Percent)}
+	cells := []any{f.Revenue, cell(f.Cost, f.HoursWithoutCost), cell(f.Unbilled, f.HoursWithoutCost), cell(f.Idle, f.HoursWithoutIdle)}
+	if withCloud {
+		cells = append(cells, cell(f.Cloud, 0), cell(f.CloudUnbilled, 0))
+	}
+	return append(cells, result, number(f.Percent))
 }
 
 // writeMarginRecords writes a record per item and currency. An amount that is unknown or does
-// not apply is empty.
+// not apply is empty. The columns of a cloud's bill come last, if there is one.
 func writeMarginRecords(w *csvWriter, r margin.Report) {
-	w.row(append(cellsOf(r.By), "currency", "revenue", "cost", "unbilled", "idle", "margin", "hours", "hoursWithoutCost", "hoursWithoutIdle", "hoursWithoutRevenue")...)
+	header := append(cellsOf(r.By), "currency", "revenue", "cost", "unbilled", "idle", "margin", "hours", "hoursWithoutCost", "hoursWithoutIdle", "hoursWithoutRevenue")
+	if r.Total.Cloud != nil {
+		header = append(header, "cloud", "cloudUnbilled")
+	}
+	w.row(header...)
 	for i := range r.Items {
 		item := &r.Items[i]
 		columns := []*bill.Sums{&item.Revenue, item.Cost, item.Unbilled, item.Idle, item.Margin}
+		var cloud []*bill.Sums
+		if r.Total.Cloud != nil {
+			cloud = []*bill.Sums{item.Cloud, item.CloudUnbilled}
+		}
 		var known []bill.Sums
-		for _, sums := range columns {
+		for _, sums := range slices.Concat(columns, cloud) {
 			known = append(known, *cmp.Or(sums, &bill.Sums{}))
 		}
 		for _, currency := range bill.Currencies(known...) {
-			cells := append(keyCells(r.By, item.Keys), currency)
-			for _, sums := range columns {
-				if sums == nil {
-					cells = append(cells, "")
-				} else {
-					cells = append(cells, (*sums)[currency])
-				}
-			}
-			w.row(append(cells, item.Hours, item.HoursWithoutCost, item.HoursWithoutIdle, item.HoursWithoutRevenue)...)
+			coverage := []any{item.Hours, item.HoursWithoutCost, item.HoursWithoutIdle, item.HoursWithoutRevenue}
+			w.row(slices.Concat(keyCells(r.By, item.Keys), []any{currency}, amountCells(columns, currency), coverage, amountCells(cloud, currency))...)
 		}
 	}
+}
+
+// amountCells returns the amounts of one currency, and an empty cell for nil.
+func amountCells(columns []*bill.Sums, currency string) []any {
+	cells := make([]any, len(columns))
+	for i, sums := range columns {
+		cells[i] = ""
+		if sums != nil {
+			cells[i] = (*sums)[currency]
+		}
+	}
+	return cells
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
 
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 	"github.com/provider-finops/provider-finops/internal/core/billing/meter"
@@ -50,9 +51,9 @@ func AddCustomUnbilled(ctx context.Context, db DB, clusterID string, at time.Tim
 }
 
 // CountUnselected stores and returns the usage that none of q.Subscriptions selects, for the
-// settled hours of the meters that no earlier call counted. The caller must exclude
-// concurrent calls. For many Subscriptions, first call [PrepareInlineUsage].
-func CountUnselected(ctx context.Context, db DB, q SelectionQuery, meters []meter.Name, at time.Time) ([]CustomUnbilled, error) {
+// settled hours of the meters that no earlier call counted. It omits the namespaces that pooled
+// has for a month. The caller must exclude concurrent calls. For many Subscriptions, first call [PrepareInlineUsage].
+func CountUnselected(ctx context.Context, db DB, q SelectionQuery, meters []meter.Name, pooled map[bill.Month][]string, at time.Time) ([]CustomUnbilled, error) {
 	const purpose = "count the unselected usage of custom meters"
 	all := CustomQuery{ClusterID: q.ClusterID, Meters: meters, First: q.Hours.First, End: q.Hours.End}
 	due, err := All[UnbilledKey](ctx, db, NewQuery(purpose, sqlFile("uncounted_meter_hours"), all.args()))
@@ -70,7 +71,16 @@ func CountUnselected(ctx context.Context, db DB, q SelectionQuery, meters []mete
 		counted[i] = CustomUnbilled{UnbilledKey: key, Quantity: new(big.Rat)}
 	}
 	q.Hours = Hours{First: due[0].Hour, End: due[len(due)-1].Hour.Add(hour.Length)}
-	found, err := All[CustomUnbilled](ctx, db, NewQuery(purpose, sqlFile("unselected_series"), q.args(meters)))
+	var months []time.Time
+	var namespaces []string
+	for month, names := range pooled {
+		months = append(months, slices.Repeat([]time.Time{month.Start()}, len(names))...)
+		namespaces = append(namespaces, names...)
+	}
+	args := q.args(meters)
+	args["pooled_months"] = months
+	args["pooled_namespaces"] = namespaces
+	found, err := All[CustomUnbilled](ctx, db, NewQuery(purpose, sqlFile("unselected_series"), args))
 	if err != nil {
 		return nil, err
 	}

@@ -68,11 +68,11 @@ func (r PooledRows) Hours(ctx context.Context, db DB, hours Hours, namespaces []
 	return all, nil
 }
 
-// Sums returns the usage of some namespaces by source and PriceBook, each with its first hour. With
+// Sums returns the usage of some namespaces by source, reason and PriceBook, each with its first hour. With
 // hourly, no sum spans several hours.
 func (r PooledRows) Sums(ctx context.Context, db DB, hours Hours, namespaces []string, hourly bool) ([]pool.Usage, error) {
-	sql := "SELECT min(hour) AS hour, source, pricebook_id AS book_id, sum(quantity) AS quantity FROM pooled_usage" +
-		sqlFile("pooled_rows") + " GROUP BY source, pricebook_id"
+	sql := "SELECT min(hour) AS hour, source, reason, pricebook_id AS book_id, sum(quantity) AS quantity FROM pooled_usage" +
+		sqlFile("pooled_rows") + " GROUP BY source, reason, pricebook_id"
 	if hourly {
 		sql += ", pooled_usage.hour"
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/charge"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
@@ -67,7 +68,8 @@ func (o *streamOrder) indexOf(s *subscriptionState) int {
 }
 
 // reportUnselected counts and reports the series of newly settled hours that no Subscription
-// selects. It must precede the release of deleted Subscriptions, which later runs do not see.
+// selects and no pool recovers. It must precede the release of deleted Subscriptions, which later
+// runs do not see.
 func (w *batchWriter) reportUnselected(ctx context.Context, r eventReporter) {
 	if len(w.plan.measured) == 0 {
 		return
@@ -78,7 +80,7 @@ func (w *batchWriter) reportUnselected(ctx context.Context, r eventReporter) {
 			q.Subscriptions = append(q.Subscriptions, s.customSubscription(postgres.Hours{First: hour.Of(s.period.ActivatedAt), End: q.Hours.End}))
 		}
 	}
-	found, err := postgres.CountUnselected(ctx, w.customConn, q, w.plan.measured, w.db.now)
+	found, err := w.countUnselected(ctx, q)
 	if err != nil { // Billing does not depend on it, and the next run counts these hours.
 		r.log.Error(err, "cannot count the series that no Subscription selects")
 		return
@@ -91,6 +93,14 @@ func (w *batchWriter) reportUnselected(ctx context.Context, r eventReporter) {
 		r.reportOnCostJob(ctx, execution.Warning("SeriesNotSelected",
 			"series that no Subscription selects are not billed: "+list+"; kubectl finops unbilled lists them"))
 	}
+}
+
+func (w *batchWriter) countUnselected(ctx context.Context, q postgres.SelectionQuery) ([]postgres.CustomUnbilled, error) {
+	pooled, err := w.pooledNamespaces(ctx, bill.Period{From: q.Hours.First, To: q.Hours.End})
+	if err != nil {
+		return nil, err
+	}
+	return postgres.CountUnselected(ctx, w.customConn, q, w.plan.measured, pooled, w.db.now)
 }
 
 // describeUnselected lists the quantity of each meter. found is ordered by meter.

@@ -8,6 +8,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/jobs/execution"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/billing/unbilled"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 )
 
 // maxPoolRows bounds the allocations and series in the hours that one run counts for SharedCosts.
@@ -23,6 +24,21 @@ func (w *batchWriter) updatePools(ctx context.Context, r eventReporter) {
 	if err != nil {
 		r.reportOnCostJob(ctx, execution.Warning("PoolsNotCounted", "the shares of SharedCosts in open months may lack usage: "+err.Error()))
 	}
+}
+
+// pooledNamespaces returns, for the months of a period, the namespaces whose usage a pool recovers.
+func (w *batchWriter) pooledNamespaces(ctx context.Context, p bill.Period) (map[bill.Month][]string, error) {
+	pooled := map[bill.Month][]string{}
+	if !w.plan.inUse.SharedCosts {
+		return pooled, nil
+	}
+	return pooled, w.withSnapshot(ctx, func(snap *store.Snapshot) error {
+		platforms, err := unbilled.ReadPlatforms(ctx, snap, p, w.db.now)
+		for month := range platforms {
+			pooled[month] = platforms.Pooled(month)
+		}
+		return err
+	})
 }
 
 // withSnapshot runs work in a transaction that sees the batches written so far.

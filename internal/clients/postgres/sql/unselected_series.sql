@@ -11,6 +11,8 @@ SELECT meter, hour, CASE WHEN nameless THEN 'NoNamespace' ELSE 'NoSubscription' 
         SELECT meter, hour, namespace = '' AS nameless, sum(total) AS total, min(namespace) AS namespace
           FROM measured AS m
          WHERE total > 0 AND NOT EXISTS (SELECT FROM selected WHERE selected.row = m.row)
+           AND NOT EXISTS (SELECT FROM unnest(@pooled_months::timestamptz[], @pooled_namespaces::text[]) AS p (month, namespace)
+                            WHERE p.month = date_trunc('month', m.hour, 'UTC') AND p.namespace = m.namespace)
          GROUP BY 1, 2, 3) AS unselected
   JOIN (SELECT meter, hour, sum_per_unit
           FROM custom_meter_hours

@@ -75,6 +75,7 @@ type snapshot struct {
 
 	missingIdle int64
 	meters      meterSnapshot
+	platform    platformSnapshot
 }
 
 // NewWatcher returns a Watcher for the rows of one cluster. It uses only the
@@ -164,7 +165,10 @@ func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 	if f.meters, err = w.readMeters(ctx, pool, now); err != nil {
 		return snapshot{}, err
 	}
-	f.claims, err = postgres.UsageClaims(ctx, pool, w.scope, time.Time{})
+	if f.platform, err = w.readPlatform(ctx, pool, now); err != nil {
+		return snapshot{}, err
+	}
+	f.claims, err = w.readClaims(ctx, pool, f.platform.months)
 	return f, err
 }
 
@@ -184,6 +188,8 @@ func (w *Watcher) Describe(out chan<- *prometheus.Desc) {
 	out <- unrated
 	out <- missingSubscriptions
 	out <- settledMissing
+	out <- cloudUnbilled
+	out <- poolUnrecovered
 	describeMeters(out)
 }
 
@@ -204,6 +210,7 @@ func (w *Watcher) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(late, prometheus.CounterValue, float64(w.latest.totals.LateChanges))
 	w.latest.collectDoubts(out)
 	w.latest.meters.collect(out)
+	w.latest.platform.collect(out)
 	collectMissing(out, w.latest.missing)
 	for m, c := range w.latest.claims {
 		if c.Measured.Sign() > 0 { // The ratio is undefined without usage.

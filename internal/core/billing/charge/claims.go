@@ -41,6 +41,18 @@ func (c Claims) Add(s Selection, claimed bool, books PriceBooks) {
 	}
 }
 
+// AddPooled counts a Selection that a SharedCost recovers, so that it is no leak.
+func (c Claims) AddPooled(s Selection) {
+	claim := c.forMeter(s.Meter)
+	claim.Measured.Add(claim.Measured, s.Quantity)
+}
+
+// AddLeak counts a leak of usage that is measured already.
+func (c Claims) AddLeak(m meter.Name, leak Leak) {
+	claim := c.forMeter(m)
+	claim.Unbilled = claim.Unbilled.With(leak)
+}
+
 // Merge adds other to c.
 func (c Claims) Merge(other Claims) {
 	for m, o := range other {

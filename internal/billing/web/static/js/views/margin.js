@@ -1,4 +1,4 @@
-// Revenue against OpenCost's cost of running the cluster.
+// Revenue against OpenCost's cost of running the cluster, and against the cloud's bill.
 
 import { getMargins, isCurrentMonth } from '../api.js';
 import { h } from '../dom.js';
@@ -52,6 +52,11 @@ function gaps({ gaps, total }) {
     gaps.length > MAX_GAPS && h('p', {}, `And ${gaps.length - MAX_GAPS} more.`));
 }
 
+/** @param {NonNullable<Margins['clusterBills']>[number]} of */
+const clusterBill = ({ month, cost, counted }) =>
+  h('p', { class: 'muted' }, 'The cloud bills ', figure(cost), ` for the cluster itself in ${periodName(month)}. `,
+    counted ? 'OpenCost has no cost of that month, so it is a part of the cloud bill above.' : "OpenCost's costs are for the same resources, so the margin does not count it again.");
+
 /** @param {string} period @param {string} key @param {boolean} accrued */
 async function margins(period, key, accrued) {
   const report = await getMargins({ period, by: key, accrued: accrued ? 'true' : undefined });
@@ -66,16 +71,23 @@ async function margins(period, key, accrued) {
   const cell = (f, field) => (f[field] || (field === 'idle' ? f.hoursWithoutIdle : f.hoursWithoutCost) ? known(f[field]) : '');
   /** @param {string} title @param {'revenue' | 'cost' | 'unbilled' | 'idle'} field @param {string} kind @returns {import('../table.js').Column<typeof items[number]>} */
   const column = (title, field, kind) => ({ title, kind, sums: (i) => i[field] ?? {}, cell: (i) => cell(i, field), total: cell(total, field) });
+  /** @param {string} title @param {'cloud' | 'cloudUnbilled'} field @returns {import('../table.js').Column<typeof items[number]>} */
+  const cloudColumn = (title, field) =>
+    ({ title, kind: 'number wide', sums: (i) => i[field] ?? {}, cell: (i) => (i[field] ? known(i[field]) : ''), total: known(total[field] ?? null) });
+  // If the cloud's bill has the cluster's cost, that of OpenCost is not missing.
+  const withOpenCost = !total.cloud || !!total.cost || !!total.idle || total.hoursWithoutCost > 0;
   const percent = (/** @type {MarginFigures} */ f) => (f.marginPercent ? `${f.marginPercent}%` : '');
   return [
     tiles(
       tile('Revenue', figure(total.revenue),
         [report.prepaid && [figure(report.prepaid), ' of it is paid from prepaid credit. '], provisionalNote(report.provisional)]),
-      tile('Cost of workloads', known(total.cost), total.unbilled && currencies(total.unbilled).length > 0 && [figure(total.unbilled), ' of it is not billed']),
-      tile('Idle capacity', known(total.idle), 'Paid for, but unused'),
+      withOpenCost && tile('Cost of workloads', known(total.cost), total.unbilled && currencies(total.unbilled).length > 0 && [figure(total.unbilled), ' of it is not billed']),
+      withOpenCost && tile('Idle capacity', known(total.idle), 'Paid for, but unused'),
+      total.cloud && tile('Cloud bill', figure(total.cloud),
+        total.cloudUnbilled && currencies(total.cloudUnbilled).length > 0 && [figure(total.cloudUnbilled), ' of it is not billed']),
       tile('Margin', result(total), total.marginPercent && `${percent(total)} of the revenue`)),
     gaps(report),
-    currencies(total.revenue, total.cost ?? {}).length > 1 && notice('Revenue and cost have several currencies, which are not converted.'),
+    currencies(total.revenue, total.cost ?? {}, total.cloud ?? {}).length > 1 && notice('Revenue and cost have several currencies, which are not converted.'),
     card(
       table({
         rows: items,
@@ -83,13 +95,14 @@ async function margins(period, key, accrued) {
         columns: [
           { title: keyName(key), text: (i) => (key === 'month' ? i.keys.month : name(i)), cell: name, total: 'Total' },
           column('Revenue', 'revenue', 'number'),
-          column('Cost', 'cost', 'number wide'),
-          column('Of which unbilled', 'unbilled', 'number wide'),
-          column('Idle', 'idle', 'number wide'),
+          ...(withOpenCost ? [column('Cost', 'cost', 'number wide'), column('Of which unbilled', 'unbilled', 'number wide'), column('Idle', 'idle', 'number wide')] : []),
+          ...(total.cloud ? [cloudColumn('Cloud', 'cloud'), cloudColumn('Cloud, unbilled', 'cloudUnbilled')] : []),
           { title: 'Margin', kind: 'number', sums: (i) => i.margin ?? {}, cell: result, total: result(total) },
           { title: 'Percent', kind: 'number wide', cell: percent, total: percent(total) },
         ],
       }),
-      h('p', { class: 'muted' }, 'The margin is the revenue, less the cost of workloads and of idle capacity. Costs are those that OpenCost reports. ', accrued && ACCRUAL)),
+      h('p', { class: 'muted' }, 'The margin is the revenue, less the cost of workloads and of idle capacity. Costs are those that OpenCost reports. ',
+        total.cloud && "It also subtracts the cloud's bill. ", accrued && ACCRUAL),
+      (report.clusterBills ?? []).map(clusterBill)),
   ];
 }
