@@ -94,7 +94,7 @@ type rerating struct {
 
 	deferred bool // It changes only amounts that are not booked yet, and is not stored.
 
-	otherTermsUID string // One of the Subscriptions that get other monthly terms, or empty.
+	otherTermsUID string // One of the Subscriptions that get other monthly terms or another share, or empty.
 }
 
 // repeats reports whether the request is a retry of the one stored under its id.
@@ -176,6 +176,9 @@ func (r *rerating) settle(ctx context.Context, snap *store.Snapshot, lines []set
 	}
 	if r.otherTermsUID, err = loader.FirstWithOtherTerms(ctx, r.Month, corrected.Layer); err != nil {
 		return nil, err
+	}
+	if i := slices.IndexFunc(terms, isShare); i >= 0 {
+		r.otherTermsUID = cmp.Or(r.otherTermsUID, terms[i].UID)
 	}
 	switch {
 	case loader.Closes().Closed(r.Month):

@@ -79,6 +79,9 @@ func Correct(ctx context.Context, s *store.Snapshot, c Correction) (Corrected, e
 	layer.From = c.Hours.From
 	layer.Named = c.Meters
 	layer.Covered = map[string]rerating.Coverage{}
+	if c.Subscription == "" && s.Scope.All() {
+		layer.PoolsEnd = c.Hours.To
+	}
 	r, err := newRepricer(ctx, s, Request{Period: c.Month.Period(), Prices: c.Prices, Subscription: c.Subscription}, layer)
 	if err != nil {
 		return Corrected{}, err
