@@ -65,8 +65,20 @@ func TestPage(t *testing.T) {
 	node := command(t, "node", "--test-reporter=spec", "page.test.js")
 	node.Env = append(os.Environ(), "CHROMIUM="+chromium, "PLUGIN="+plugin, "MARKUP="+markup, "SCREENSHOTS="+os.Getenv("SCREENSHOTS"),
 		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN, "CUSTOM_DSN="+custom(t).DSN,
+		"CLOUD_MARGIN_DSN="+cloudMargin(t).DSN,
 		"ACCOUNTS_DSN="+accounts.DSN)
 	run(t, node)
+}
+
+// cloudMargin returns a cluster without OpenCost that has a cloud's bill.
+func cloudMargin(t *testing.T) *billingtest.DB {
+	t.Helper()
+	db := billingtest.New(t)
+	db.Subscription(billingtest.Subscription{Namespace: "shop", Name: "cloud", Source: "shop", Pricing: `{"cloudCosts": {"factorMilli": 1500}}`})
+	db.CloudBill("2027-01", "", billingtest.CloudCost{Day: "2027-01-03", Namespace: "shop", Service: "RDS", Amount: "100"},
+		billingtest.CloudCost{Day: "2027-01-03", Service: "Support", Amount: "10"},
+		billingtest.CloudCost{Day: "2027-01-03", Service: "EC2", Amount: "25", Excluded: true})
+	return db
 }
 
 func command(t *testing.T, name string, args ...string) *exec.Cmd {

@@ -78,7 +78,7 @@ func (d *draft) checkPoolGaps(ctx context.Context, p *pool.Pool) error {
 		first := gaps[0]
 		before := len(gaps)
 		gaps = slices.DeleteFunc(gaps, func(g unbilled.Gap) bool { return g.Meter == first.Meter && g.Reason == first.Reason })
-		hours := first.Period.String()
+		hours := first.String()
 		if more := before - len(gaps) - 1; more > 0 {
 			hours += fmt.Sprintf(" and %d more periods", more)
 		}

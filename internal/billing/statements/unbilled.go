@@ -28,7 +28,7 @@ const (
 const ReasonCloudCostsUnbilled = "CloudCostsUnbilled"
 
 // checkUnbilled warns, for each meter, about usage that no Subscription pays for, that has no
-// rate, or that is billed twice, and about cloud costs that nobody pays. A warning must not prevent
+// rate, or that is billed twice, and about unbilled cloud costs. A warning must not prevent
 // the close, so the check runs in a savepoint and its failure is a warning too.
 func (d *draft) checkUnbilled(ctx context.Context, snap *store.Snapshot) {
 	var summary unbilled.Summary
@@ -81,7 +81,7 @@ func (d *draft) warnOfUnbilledCloud(items []unbilled.CloudItem) {
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		d.warnings = append(d.warnings, bill.Blocker{
 			Reason: ReasonCloudCostsUnbilled, Subject: currency,
-			Message: fmt.Sprintf("Nobody pays cloud costs of %s %s: %s. List them with unbilled --period %s. "+
+			Message: fmt.Sprintf("Cloud costs of %s %s are not billed: %s. List them with unbilled --period %s. "+
 				"Tag the resources with a namespace whose Offering has cloudCosts, exclude them, or add a SharedCost with cloudCosts.",
 				sums[currency], currency, unbilled.Abridge(examples[currency], shown), d.Month),
 		})

@@ -67,7 +67,7 @@ type CloudItem struct {
 	SharedCost string `json:"sharedCost,omitempty"` // The one that pools it.
 }
 
-// Cloud returns the cloud costs of a month that nobody pays, and those that a pool recovers.
+// Cloud returns the unbilled cloud costs of a month, and those that a pool recovers.
 func (ps Platforms) Cloud(m bill.Month) (unpaid, pooled []CloudItem) {
 	rest := ps[m].CloudPool()
 	for _, i := range slices.Concat(ps[m].Cloud.Of(cloudbill.Unclaimed), ps[m].Cloud.Of(cloudbill.Unconverted)) {
@@ -101,7 +101,7 @@ type UnrecoveredPool struct {
 	Cost       bill.Sums    `json:"cost"`
 }
 
-// Unrecovered returns the pools of a month that nobody pays.
+// Unrecovered returns the pools of a month that have no recipient.
 func (ps Platforms) Unrecovered(m bill.Month) (found []UnrecoveredPool) {
 	for i := range ps[m].Shared {
 		if p := &ps[m].Shared[i]; p.Unrecovered() {
@@ -113,7 +113,7 @@ func (ps Platforms) Unrecovered(m bill.Month) (found []UnrecoveredPool) {
 
 // Monthly holds the amounts of whole months. As on a bill, they count in a month's first hour.
 type Monthly struct {
-	Cloud       []CloudItem       `json:"cloud,omitempty"`       // Nobody pays these.
+	Cloud       []CloudItem       `json:"cloud,omitempty"`       // These are unbilled.
 	PooledCloud []CloudItem       `json:"pooledCloud,omitempty"` // The recipients of a SharedCost pay these.
 	Unrecovered []UnrecoveredPool `json:"unrecovered,omitempty"`
 }

@@ -99,10 +99,11 @@ func (c *poolCounter) pools(namespace string) bool {
 
 // addClaimant adds a usage source to the digests of the hours in which it applies.
 func (c *poolCounter) addClaimant(s *span, source charge.Source) {
-	claim := s.UID + source.String()
+	parts := []string{s.UID, source.String()}
 	for _, m := range slices.Concat(s.Meters, s.custom) {
-		claim += " " + string(m.Name) + string(m.Basis)
+		parts = append(parts, string(m.Name), string(m.Basis))
 	}
+	claim := fmt.Sprint(parts)
 	whole := digestOf(claim)
 	for _, h := range c.hours {
 		end := h.Hour.Add(hour.Length)

@@ -24,7 +24,7 @@ func newUnbilledCommand(o *options) *cobra.Command {
 		Short: "List the usage that no Subscription pays for, or that several do",
 		Long: `Match the stored usage of a period with all Subscriptions, and list by namespace, meter
 and class what is not billed exactly once, why, and what it costs at each hour's rates.
-Cloud costs that nobody pays and pools without recipients follow, for the months that start in
+Unbilled cloud costs and pools without recipients follow, for the months that start in
 the period. What a SharedCost recovers is listed apart, and not in CSV.
 Hours that cannot be checked are named in warnings. -n selects the workloads' namespaces.`,
 		Example: `  kubectl finops unbilled --database --period last-month
@@ -98,7 +98,7 @@ func writeUnbilledUsage(w io.Writer, r unbilled.Report) {
 
 func writeUnbilledMonthly(w io.Writer, m unbilled.Monthly) {
 	if len(m.Cloud) > 0 {
-		fmt.Fprintln(w, "Cloud costs that nobody pays:")
+		fmt.Fprintln(w, "Unbilled cloud costs:")
 		t := newTable("MONTH", "NAMESPACE", "SERVICE", "REASON", "COST")
 		for _, i := range m.Cloud {
 			t.row(i.Month, cmp.Or(i.Namespace, "<none>"), i.Service, i.Reason, bill.Sums{i.Currency: i.Cost})

@@ -221,6 +221,13 @@ test('downloads equal the files of the plugin', async (t) => {
   }
 });
 
+test("the margin has the cloud's bill", async (t) => {
+  const { url } = await new Plugin(variable('CLOUD_MARGIN_DSN')).serve();
+  const page = await open(t, `${url}#view=margin&period=2027-01&by=namespace&basis=billed`);
+  assert.deepEqual(await tiles(page), { Revenue: '150.00 EUR', 'Cloud bill': '135.00 EUR', Margin: '15.00 EUR' });
+  assert.match(await page.innerText('main'), /10\.00\s*EUR of it is not billed[^]*25\.00\s*EUR for the cluster itself/);
+});
+
 test('workloads and margins equal those of the plugin', async (t) => {
   const page = await open(t, `${unusualUI}#view=workloads&period=2027-01&ns=acme`, /status of 403/);
   const workloads = await unusual.table('bill -n acme --period 2027-01 --by workload');

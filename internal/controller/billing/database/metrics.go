@@ -165,9 +165,7 @@ func (w *Watcher) read(ctx context.Context) (snapshot, error) {
 	if f.meters, err = w.readMeters(ctx, pool, now); err != nil {
 		return snapshot{}, err
 	}
-	if f.platform, err = w.readPlatform(ctx, pool, now); err != nil {
-		return snapshot{}, err
-	}
+	f.platform = w.readPlatform(ctx, pool, now)
 	f.claims, err = w.readClaims(ctx, pool, f.platform.months)
 	return f, err
 }

@@ -32,14 +32,17 @@ type platformSnapshot struct {
 	readAt time.Time
 }
 
-// readPlatform returns the last result while it is recent.
-func (w *Watcher) readPlatform(ctx context.Context, db *pgxpool.Pool, now time.Time) (platformSnapshot, error) {
+// readPlatform returns the last result while it is recent. After a failure the result has no
+// months, so that the other metrics remain.
+func (w *Watcher) readPlatform(ctx context.Context, db *pgxpool.Pool, now time.Time) platformSnapshot {
 	w.mu.Lock()
 	last := w.latest.platform
 	w.mu.Unlock()
-	if len(last.months) > 0 && now.Sub(last.readAt).Abs() < platformInterval {
-		return last, nil
+	if last.readAt.After(now.Add(-platformInterval)) {
+		return last
 	}
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout/2)
+	defer cancel()
 	current := bill.MonthOf(now)
 	period := bill.Period{From: current.Start().AddDate(0, -1, 0), To: current.End()}
 	f := platformSnapshot{readAt: now}
@@ -48,7 +51,10 @@ func (w *Watcher) readPlatform(ctx context.Context, db *pgxpool.Pool, now time.T
 		f.months, err = unbilled.ReadPlatforms(ctx, snap, period, now)
 		return err
 	})
-	return f, err
+	if err != nil {
+		w.log.Info("cannot read the shared costs and cloud costs", "error", err.Error())
+	}
+	return f
 }
 
 // readClaims returns those of the last hour that a charge run counted. Usage in a pool counts as claimed.
