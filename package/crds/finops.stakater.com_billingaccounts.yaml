@@ -310,6 +310,8 @@ spec:
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      - message: 'must not be negative: remove the sign, as in "0.031"'
+                        rule: '!self.startsWith(''-'')'
                     until:
                       description: Until is the last month, inclusive.
                       maxLength: 16
@@ -517,6 +519,8 @@ spec:
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      - message: 'must not be negative: remove the sign, as in "0.031"'
+                        rule: '!self.startsWith(''-'')'
                     until:
                       description: Until is the last month, inclusive.
                       maxLength: 16

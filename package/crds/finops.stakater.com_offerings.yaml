@@ -168,6 +168,9 @@ spec:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             per:
                               description: |-
                                 Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
@@ -187,6 +190,9 @@ spec:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             scope:
                               description: |-
                                 Scope is Subscription, the default, or Account to add up the Subscriptions to this
@@ -229,6 +235,9 @@ spec:
                                             with at most 18 digits on each side of
                                             the point, such as "0.031"
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                                        - message: 'must not be negative: remove the
+                                            sign, as in "0.031"'
+                                          rule: '!self.startsWith(''-'')'
                                     required:
                                     - factorMilli
                                     type: object
@@ -317,6 +326,9 @@ spec:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             per:
                               description: |-
                                 Per Month counts roundUpTo, included and upTo in unit-months instead of unit-hours, so
@@ -336,6 +348,9 @@ spec:
                               - message: must be a quoted plain decimal with at most
                                   18 digits on each side of the point, such as "0.031"
                                 rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                              - message: 'must not be negative: remove the sign, as
+                                  in "0.031"'
+                                rule: '!self.startsWith(''-'')'
                             scope:
                               description: |-
                                 Scope is Subscription, the default, or Account to add up the Subscriptions to this
@@ -378,6 +393,9 @@ spec:
                                             with at most 18 digits on each side of
                                             the point, such as "0.031"
                                           rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                                        - message: 'must not be negative: remove the
+                                            sign, as in "0.031"'
+                                          rule: '!self.startsWith(''-'')'
                                     required:
                                     - factorMilli
                                     type: object

@@ -105,6 +105,8 @@ spec:
                       - message: must be a quoted plain decimal with at most 18 digits
                           on each side of the point, such as "0.031"
                         rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                      - message: 'must not be negative: remove the sign, as in "0.031"'
+                        rule: '!self.startsWith(''-'')'
                   required:
                   - meter
                   - price
@@ -129,6 +131,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   gpuHour:
                     description: GPUHour is the price per GPU-hour.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
@@ -136,6 +140,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   networkGiB:
                     description: |-
                       NetworkGiB is the price per GiB of network traffic, regardless of direction or
@@ -145,6 +151,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   pvGbHour:
                     description: PVGbHour is the price per GiB-hour of persistent
                       volume storage.
@@ -153,6 +161,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   ramGbHour:
                     description: RAMGbHour is the price per GiB-hour of memory.
                     pattern: ^([0-9]+(\.[0-9]+)?)?$
@@ -160,6 +170,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   spotCPUHour:
                     description: |-
                       SpotCPUHour is the price per vCPU-hour on spot nodes. It is sent to OpenCost but
@@ -169,6 +181,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                   spotRAMGbHour:
                     description: |-
                       SpotRAMGbHour is the price per GiB-hour of memory on spot nodes. It is sent to
@@ -178,6 +192,8 @@ spec:
                     x-kubernetes-validations:
                     - message: must be a plain decimal such as "0.031"
                       rule: self.matches('^([0-9]+([.][0-9]+)?)?$')
+                    - message: 'must not be negative: remove the sign, as in "0.031"'
+                      rule: '!self.startsWith(''-'')'
                 type: object
               scheduled:
                 description: |-
@@ -225,6 +241,9 @@ spec:
                             - message: must be a quoted plain decimal with at most
                                 18 digits on each side of the point, such as "0.031"
                               rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                            - message: 'must not be negative: remove the sign, as
+                                in "0.031"'
+                              rule: '!self.startsWith(''-'')'
                         required:
                         - meter
                         - price
@@ -252,6 +271,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         gpuHour:
                           description: GPUHour replaces rates.gpuHour.
                           maxLength: 37
@@ -260,6 +282,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         networkGiB:
                           description: NetworkGiB replaces rates.networkGiB.
                           maxLength: 37
@@ -268,6 +293,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         pvGbHour:
                           description: PVGbHour replaces rates.pvGbHour.
                           maxLength: 37
@@ -276,6 +304,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         ramGbHour:
                           description: RAMGbHour replaces rates.ramGbHour.
                           maxLength: 37
@@ -284,6 +315,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         spotCPUHour:
                           description: SpotCPUHour replaces rates.spotCPUHour.
                           maxLength: 37
@@ -292,6 +326,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                         spotRAMGbHour:
                           description: SpotRAMGbHour replaces rates.spotRAMGbHour.
                           maxLength: 37
@@ -300,6 +337,9 @@ spec:
                           - message: must be a quoted plain decimal with at most 18
                               digits on each side of the point, such as "0.031"
                             rule: self.matches('^[0-9]{1,18}([.][0-9]{1,18})?$')
+                          - message: 'must not be negative: remove the sign, as in
+                              "0.031"'
+                            rule: '!self.startsWith(''-'')'
                       type: object
                   required:
                   - from

@@ -60,6 +60,7 @@ func TestCustomMeterRules(t *testing.T) {
 		{priceBook, "spec.customRates", `[{meter: a, class: "A100 80GB", price: "0.000000000000000001", per: Month}]`, ""},
 		{priceBook, "spec.customRates", `[{meter: a, price: "0.0000000000000000001"}]`, "at most 18 digits"},
 		{priceBook, "spec.customRates", `[{meter: a, price: "-1"}]`, "plain decimal"},
+		{priceBook, "spec.customRates", `[{meter: a, price: "-1.25"}]`, "must not be negative"},
 		{priceBook, "spec.customRates", `[{meter: cpuHour, price: "1"}]`, "name of a CustomMeter"},
 		{priceBook, "spec.customRates", `[{meter: a, price: "1", per: Day}]`, `"Hour", "Month"`},
 		{priceBook, "spec.customRates", list(1000, rate), ""},

@@ -56,7 +56,7 @@ func (p Plain) Settle() (*Loader, settlement.Result, error) {
 			membership.AccountOf(uid)
 		}
 		months = append(months, settlement.Month{Month: month, Contract: &settlement.Contract{
-			Record: record, Terms: p.Terms.Terms(membership, nil), Base: byMonth[month], Credits: &settlement.OtherDraws{},
+			Record: record, Terms: p.Terms.Terms(membership, nil), Base: byMonth[month], Credits: &settlement.OtherDraws{}, Currency: p.Currency,
 		}})
 	}
 	result, err := settlement.Settle(p.Charges, months...)

@@ -26,7 +26,7 @@ import (
 // settle applies the contracts to the sums, and returns the bill and the drafts.
 func (r *run) settle(ctx context.Context) (Result, error) {
 	charges := r.ledger.charges()
-	contracts := month.Plain{Period: r.Period, Charges: store.Lines(charges, ""), Parties: r.parties()}
+	contracts := month.Plain{Period: r.Period, Charges: store.Lines(charges, ""), Parties: r.parties(), Currency: r.catalog.book.Currency}
 	var err error
 	if contracts.Accounts, err = r.accounts(); err != nil {
 		return Result{}, err
@@ -89,7 +89,8 @@ func (r *run) accounts() (all []contract.History, _ error) {
 			return nil, err
 		}
 		all = append(all, contract.History{version})
-		for _, w := range objects.AccountWarnings(&a, exists) {
+		m := r.Manifests
+		for _, w := range slices.Concat(objects.AccountWarnings(&a, exists), objects.TermOfferingWarnings(&a, m.Offerings), objects.TermClassWarnings(&a, m.Meters, m.PriceBooks)) {
 			r.warnf("BillingAccount %s: %s", a.Name, w)
 		}
 	}
@@ -115,10 +116,7 @@ func (r *run) monthlyTerms() (*contract.Catalog, error) {
 }
 
 func (r *run) warnOfPartialMonths(p month.Plain) {
-	hasTerms := func(h contract.History) bool {
-		a := h.Newest()
-		return len(a.Discounts) > 0 || a.Minimum != nil || len(a.Credits) > 0
-	}
+	hasTerms := func(h contract.History) bool { return h.Newest().HasTerms() }
 	var kinds []string
 	if !p.Terms.Empty() || slices.ContainsFunc(p.Accounts, hasTerms) {
 		kinds = append(kinds, "allowances, tiers, discounts, minimums and credits")

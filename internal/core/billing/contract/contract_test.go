@@ -42,15 +42,16 @@ func TestWeigh(t *testing.T) {
 }
 
 func TestDraw(t *testing.T) {
-	owed := map[meter.Name]money.Micros{"cpu": 60, "gpu": 40}
+	owed := map[Item]money.Micros{{Source: "cpu"}: 60, {Source: "gpu"}: 40}
+	onlyCPU := Limits{Meters: []meter.Name{"cpu"}}
 	for name, tc := range map[string]struct {
 		credits []Credit
 		total   money.Micros
 		want    []money.Micros
 	}{
 		"InOrder":          {[]Credit{{Available: 70}, {Available: 70}}, 100, []money.Micros{70, 30}},
-		"OnlyItsMeters":    {[]Credit{{Available: 1000, Meters: Meters{"cpu"}}}, 100, []money.Micros{60}},
-		"LeavesRoom":       {[]Credit{{Available: 50}, {Available: 70, Meters: Meters{"cpu"}}}, 100, []money.Micros{50, 50}},
+		"OnlyItsMeters":    {[]Credit{{Available: 1000, Limits: onlyCPU}}, 100, []money.Micros{60}},
+		"LeavesRoom":       {[]Credit{{Available: 50}, {Available: 70, Limits: onlyCPU}}, 100, []money.Micros{50, 50}},
 		"NotBelowZero":     {[]Credit{{Available: 1000}}, 80, []money.Micros{80}},
 		"NegativeSubtotal": {[]Credit{{Available: 1000}}, -5, []money.Micros{0}},
 	} {
@@ -66,7 +67,7 @@ func TestDuring(t *testing.T) {
 			{"id": "disk", "percent": "20", "meters": ["storage"], "from": "2027-02", "until": "2027-02"}],
 		"credits": [{"id": "a"}, {"id": "c", "until": "2027-03"}, {"id": "b", "until": "2027-03"}, {"id": "future", "from": "2027-03"}]}`)
 	a = a.During(bill.MonthNamed("2027-02"))
-	got := []string{a.Discount("storage/ssd").ID, a.Discount("").ID}
+	got := []string{a.Discount(Item{Source: "storage/ssd"}).ID, a.Discount(Item{}).ID}
 	for _, c := range a.Credits {
 		got = append(got, c.ID)
 	}
@@ -111,6 +112,42 @@ func TestAccounts(t *testing.T) {
 			got = append(got, a.UID)
 		}
 		if diff := cmp.Diff(tc.want, got); diff != "" {
+			t.Errorf("%s: -want, +got:\n%s", name, diff)
+		}
+	}
+}
+
+func TestWeighPerMonth(t *testing.T) {
+	terms := decode[Monthly](t, `{"per": "Month", "roundUpTo": "1", "included": "10", "tiers": {"steps": [{"upTo": "1", "factorMilli": 1000}, {"factorMilli": 500}]}}`)
+	for _, tc := range []struct{ month, quantity, want string }{
+		{"2027-04", "7200", "0"},
+		{"2027-01", "7440", "0"},
+		{"2027-04", "7201", "720"},
+		{"2028-02", "8352", "1044"}, // 12 × 696 hours: one at the full price, and one at half.
+	} {
+		in, _ := terms.In(bill.MonthNamed(tc.month))
+		if got := in.Weigh(decode[decimal.Decimal](t, `"`+tc.quantity+`"`)).Weighted.String(); got != tc.want {
+			t.Errorf("%s in %s weighs %s, want %s", tc.quantity, tc.month, got, tc.want)
+		}
+	}
+}
+
+func TestDrawByClassAndOffering(t *testing.T) {
+	owed := map[Item]money.Micros{
+		{"storage/ssd", "plans/web"}: 60, {"storage/hdd", "plans/web"}: 20, {"", "plans/web"}: -30, {"storage/ssd", "plans/db"}: 40, {"", "plans/db"}: 10,
+	}
+	web := Limits{Offerings: []string{"plans/web"}}
+	ssd := Limits{Meters: []meter.Name{"storage/ssd"}}
+	for name, tc := range map[string]struct {
+		credits []Credit
+		want    []money.Micros
+	}{
+		"Class":        {[]Credit{{Available: 1000, Limits: Limits{Meters: []meter.Name{"storage/hdd"}}}}, []money.Micros{20}},
+		"WithoutMeter": {[]Credit{{Available: 1000, Limits: Limits{Offerings: []string{"plans/db"}}}}, []money.Micros{50}},
+		"LessARefund":  {[]Credit{{Available: 1000, Limits: web}, {Available: 1000, Limits: web}}, []money.Micros{50, 0}},
+		"LeavesRoom":   {[]Credit{{Available: 40, Limits: ssd}, {Available: 1000, Limits: web}}, []money.Micros{40, 50}},
+	} {
+		if diff := cmp.Diff(tc.want, Draw(tc.credits, owed, 100)); diff != "" {
 			t.Errorf("%s: -want, +got:\n%s", name, diff)
 		}
 	}
