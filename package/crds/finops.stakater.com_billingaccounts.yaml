@@ -221,7 +221,7 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     recurring:
-                      description: Recurring grants the amount anew in each month.
+                      description: Recurring grants the amount again in each month.
                         What a month leaves does not carry over.
                       type: boolean
                     until:

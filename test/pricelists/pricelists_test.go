@@ -29,6 +29,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/verify"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/clients/prometheus"
+	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 	"github.com/provider-finops/provider-finops/internal/testkit/apitest"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 	"github.com/provider-finops/provider-finops/internal/testkit/promtest"
@@ -42,7 +43,7 @@ var month = billingtest.Period("2026-04")
 func TestMain(m *testing.M) { os.Exit(apitest.Main(m)) }
 
 func TestListsAreAccepted(t *testing.T) {
-	for _, list := range []string{"research-cloud", "shared-platform", "serverless", "tokens"} {
+	for _, list := range []string{"research-cloud", "shared-platform", "serverless", "tokens", "support-plan", "distributed-cost"} {
 		t.Run(list, func(t *testing.T) { cluster{T: t, kube: apitest.Client(t)}.apply(list) })
 	}
 }
@@ -67,6 +68,23 @@ func TestTokens(t *testing.T) {
 		s.tokens("support", "large", busy, millions{"input": 2, "output": 1})
 		s.tokens("support", "small", busy, millions{"input": 200, "cached": 80, "output": 20})
 	}, "search 300.00 USD", "support 51.00 USD")
+}
+
+// The fees of 4,000 and 7,500 get the minimum of 800, and 15%.
+func TestSupportPlan(t *testing.T) {
+	bill(t, "support-plan", month.From, func(*scraped) {}, "brewery 4800.00 CHF", "railway 8625.00 CHF")
+}
+
+// The teams' requests cost 44 and 12, and the platform's 6. The teams divide 10,000 by 30 and 10
+// cores, and the 6 by their cost.
+func TestDistributedCost(t *testing.T) {
+	const start = 716 * time.Hour
+	bill(t, "distributed-cost", month.From.Add(start), func(s *scraped) {
+		running := span{start, always.to}
+		s.pod("analytics", "spark", "cpu", running, requests{"cpu": 30, "memory": 100 * gib})
+		s.pod("storefront", "web", "cpu", running, requests{"cpu": 10, "memory": 20 * gib})
+		s.pod("platform-services", "monitoring", "cpu", running, requests{"cpu": 5, "memory": 10 * gib})
+	}, "analytics 7548.71 USD", "storefront 2513.29 USD")
 }
 
 func TestConformanceServerless(t *testing.T) {
@@ -208,6 +226,7 @@ func (c cluster) reconcile() {
 	for _, a := range accounts.Items {
 		c.store(postgres.BillingAccounts, &a, a.Spec)
 	}
+	c.storeSharedCosts()
 	for _, b := range books.Items {
 		b.Status.Active = true
 		c.must(c.kube.Status().Update(c.Context(), &b))
@@ -217,6 +236,22 @@ func (c cluster) reconcile() {
 		s.Report(v1alpha1.Ready(v1alpha1.ReasonActivationSucceeded, ""), v1alpha1.Active(v1alpha1.ReasonActivationSucceeded, ""))
 		c.must(c.kube.Status().Update(c.Context(), &s))
 		c.storeSubscription(&s)
+	}
+}
+
+func (c cluster) storeSharedCosts() {
+	var (
+		costs      v1alpha1.SharedCostList
+		namespaces corev1.NamespaceList
+	)
+	c.must(c.kube.List(c.Context(), &costs))
+	c.must(c.kube.List(c.Context(), &namespaces))
+	labelled := make([]contract.Namespace, len(namespaces.Items))
+	for i, n := range namespaces.Items {
+		labelled[i] = contract.Namespace{Name: n.Name, Labels: n.Labels}
+	}
+	for _, cost := range costs.Items {
+		c.store(postgres.SharedCosts, &cost, objects.NewSharedCostRecord(&cost).Select(labelled, nil, c.start))
 	}
 }
 

@@ -270,7 +270,7 @@ type Credit struct {
 	// +kubebuilder:validation:MaxItems=100
 	Offerings []OfferingName `json:"offerings,omitempty"`
 
-	// Recurring grants the amount anew in each month. What a month leaves does not carry over.
+	// Recurring grants the amount again in each month. What a month leaves does not carry over.
 	// +optional
 	Recurring bool `json:"recurring,omitempty"`
 }

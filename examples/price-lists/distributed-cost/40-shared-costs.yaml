@@ -18,11 +18,11 @@ metadata:
 spec:
   displayName: Platform services
   namespaces:
-    matchLabels: {purpose: system}
+    matchLabels: {finops.stakater.com/purpose: system}
   split: Cost
 ---
 apiVersion: v1
 kind: Namespace
 metadata:
   name: platform-services
-  labels: {purpose: system}
+  labels: {finops.stakater.com/purpose: system}

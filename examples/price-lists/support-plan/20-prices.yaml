@@ -4,6 +4,16 @@ metadata:
   name: catalogue
 ---
 apiVersion: finops.stakater.com/v1alpha1
+kind: PriceBook
+metadata:
+  name: managed-services
+  namespace: finops-operator-system
+spec:
+  currency: CHF
+  valuationMode: currency
+  rates: {cpuHour: "0"}
+---
+apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata:
   name: managed-small

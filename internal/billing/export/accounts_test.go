@@ -214,3 +214,21 @@ func TestAccountsEqualStatements(t *testing.T) {
 		}
 	}
 }
+
+// A discount of the account reduces neither kind, and each service has its own line.
+func TestCloudAndSharedCosts(t *testing.T) {
+	db := billingtest.New(t)
+	db.Account(billingtest.Account{Name: "acme", Terms: `"discounts": [{"id": "deal", "percent": "10"}]`})
+	db.SharedCost(billingtest.SharedCost{Name: "team", Spec: `"amount": "7", "currency": "EUR"`})
+	db.Charge(db.Subscription(billingtest.Subscription{
+		Namespace: "a", Name: "app", NamespaceLabels: billingtest.Tenant("acme"), Offering: "catalogue/acme", Source: "a", Pricing: `{"cloudCosts": {}}`,
+	}), cores("2027-01-10", 1))
+	db.CloudBill("2027-01", "", billingtest.CloudCost{Day: "2027-01-10", Namespace: "a", Service: "RDS", Amount: "30"},
+		billingtest.CloudCost{Day: "2027-01-10", Namespace: "a", Service: "S3", Amount: "-2"})
+	issued := closeMonth(t, db, statements.CloseRequest{})
+	rows := exportRows(t, db, export.Request{})
+	wantTotals(t, issued, rows)
+	wantEqual(t, "rows", []string{
+		"RDS|Other|Usage|30", "S3|Other|Credit|-2", "catalogue/acme|Compute|Usage|7", "catalogue/acme|Compute|Usage|9",
+	}, summary(rows, "ServiceName", "ServiceCategory", "ChargeCategory", "BilledCost"))
+}

@@ -99,7 +99,7 @@ func (m *Manifests) kinds() map[string]kind {
 		"CustomMeter":     {add: appender(&m.Meters, checkMeter)},
 		"BillingAccount":  {add: appender(&m.Accounts, objects.ValidateAccount)},
 		"SubscriptionSet": {add: appender(&m.Sets, objects.ValidateSet)},
-		"SharedCost":      {add: appender(&m.SharedCosts, nil)},
+		"SharedCost":      {add: appender(&m.SharedCosts, objects.ValidateSharedCost)},
 		"PriceBook":       {namespaced: true, add: appender(&m.PriceBooks, checkPriceBook)},
 		"Offering":        {namespaced: true, add: appender(&m.Offerings, checkOffering)},
 		"Subscription":    {namespaced: true, add: appender(&m.Subscriptions, nil)},

@@ -1,17 +1,19 @@
 package preview
 
 import (
-	"encoding/json"
-	"fmt"
 	"maps"
 	"math/big"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -29,14 +31,16 @@ type namespaceMonth struct {
 // readSharedCosts converts the SharedCosts. Their namespaces are selected as the usage reveals them.
 func (r *run) readSharedCosts() error {
 	for i := range r.Manifests.SharedCosts {
-		object := &r.Manifests.SharedCosts[i]
-		text, err := json.Marshal(object.Spec)
+		object := r.Manifests.SharedCosts[i]
+		object.UID = types.UID(object.Name)
+		object.CreationTimestamp = metav1.NewTime(r.Period.From)
+		stored, err := objects.StoredSharedCost(&object, nil, 0)
 		if err != nil {
-			return fmt.Errorf("cannot encode SharedCost %q: %w", object.Name, err)
+			return err
 		}
-		c := contract.SharedCost{UID: object.Name, Name: object.Name, CreatedAt: r.Period.From}
-		if err := json.Unmarshal(text, &c); err != nil {
-			return fmt.Errorf("cannot read SharedCost %q: %w", object.Name, err)
+		c, err := store.SharedCostVersion(postgres.ObjectVersion{ClusterObject: stored, ValidFrom: r.Period.From})
+		if err != nil {
+			return err
 		}
 		r.sharedCosts = append(r.sharedCosts, c)
 	}
@@ -113,7 +117,7 @@ func (r *run) pooledCost(m bill.Month, namespaces []string) (sums bill.Sums, _ e
 	return sums, err
 }
 
-// warnOfCloudCosts reports those that nobody pays.
+// warnOfCloudCosts reports those that are not billed.
 func (r *run) warnOfCloudCosts(settled []settlement.ContractResult) error {
 	for i := range settled {
 		record := &settled[i].Record

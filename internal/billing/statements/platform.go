@@ -60,7 +60,7 @@ func (d *draft) checkSettledPlatform(results []settlement.ContractResult) error 
 }
 
 // checkExchangeRates blocks the close while cloud costs have no rate. In a closed month, only
-// those count that somebody would pay, because a new source can bring many earlier months.
+// those count that would be billed, because a new source can bring many earlier months.
 func (d *draft) checkExchangeRates(concerned bill.Month, p contract.Platform) error {
 	var unconverted bill.Sums
 	for _, item := range p.Cloud.Of(cloudbill.Unconverted) {
@@ -99,7 +99,7 @@ func describeUnrecovered(p *pool.Pool) string {
 	} else if p.Candidates > 0 {
 		cause = "no selected namespace has fees or usage"
 	}
-	return fmt.Sprintf("Nobody pays the pool of %s, because %s. Check spec.recipients and spec.split.", describeSums(p.Total), cause)
+	return fmt.Sprintf("The pool of %s is not billed, because %s. Check spec.recipients and spec.split.", describeSums(p.Total), cause)
 }
 
 func (d *draft) warnOfContested(cloud *cloudbill.Record) {

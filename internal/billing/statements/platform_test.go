@@ -10,6 +10,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
+	"github.com/provider-finops/provider-finops/internal/billing/whatif"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
@@ -279,4 +280,48 @@ func TestAForecastExtendsCloudUsage(t *testing.T) {
 	b := f.bill(store.Scope{}, report.Query{Period: period("2027-01"), Forecast: true, Now: at("2027-01-11")})
 	// Ten of 31 days cost 110 with the markup, and 10 in the pool.
 	f.want([]string{b.Total["EUR"].Decimal(), (*b.Forecast)["EUR"].Decimal()}, "120.000000", "372.000000")
+}
+
+// Both pay a fee of 100. Re-rating one to 300 gives it three quarters of the pool, but only before the close.
+func TestOtherPricesDivideAnOpenMonthAgain(t *testing.T) {
+	f := newFixture(t)
+	f.SharedCost(sharedCost{Name: "team", Spec: `"amount": "40", "currency": "EUR", "until": "2027-01"`})
+	a := f.Subscription(subscription{
+		Namespace: "a", Name: "app", Offering: "catalogue/plan", ActivatedAt: at("2026-12"), Pricing: fmt.Sprintf("{"+monthlyFee+"}", 100*unit),
+	})
+	f.Charge(a, fee("2027-01", 100*unit))
+	f.spender("b", 100)
+	whatIf := func(scope store.Scope) (totals []string) {
+		f.must(f.Store.Read(t.Context(), scope, func(s *store.Snapshot) error {
+			result, err := whatif.Compute(t.Context(), s, whatif.Request{Period: period("2027-01"), Prices: f.feePrices(300 * unit), By: []bill.Key{bill.ByNamespace}})
+			for _, item := range result.Items {
+				totals = append(totals, item.Keys[bill.ByNamespace]+" "+item.After["EUR"].Decimal())
+			}
+			return err
+		}))
+		slices.Sort(totals)
+		return totals
+	}
+	f.want(whatIf(store.Scope{}), "a 330.000000", "b 110.000000")
+	f.want(whatIf(store.Scope{Namespaces: []string{"a"}}), "a 320.000000")
+
+	f.rerateFee(a, "2027-01", 300*unit, false)
+	f.want(f.totals("2027-01"), "= a 330.00", "= b 110.00")
+	rows, _ := f.rerateFee(a, "2027-01", 100*unit, false)
+	f.want(rows, "2027-01 rerate -200.000000")
+	f.want(f.totals("2027-02"), "= a -200.00")
+}
+
+func TestWhatIfAppliesAnotherFactorToCloudCosts(t *testing.T) {
+	f := newFixture(t)
+	f.cloudTenant(subscription{Namespace: "a", Name: "app"})
+	f.CloudBill("2027-01", "", cloudCost{Day: "2027-01-10", Namespace: "a", Service: "RDS", Amount: "100"})
+	prices, err := whatif.ParsePrices([]byte(`{"apiVersion": "finops.stakater.com/v1alpha1", "kind": "Offering",
+		"metadata": {"namespace": "catalogue", "name": "cloud"}, "spec": {"pricing": {"cloudCosts": {"factorMilli": 1250}}}}`))
+	f.must(err)
+	f.must(f.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
+		result, err := whatif.Compute(t.Context(), s, whatif.Request{Period: period("2027-01"), Prices: prices})
+		f.want([]string{result.Before["EUR"].Decimal(), result.After["EUR"].Decimal()}, "110.000000", "125.000000")
+		return err
+	}))
 }

@@ -3,6 +3,7 @@ package billing
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/preview"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
+	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
@@ -21,6 +23,9 @@ type previewFlags struct {
 	period, by, service, write string
 	files                      []string
 	pdf                        pdfTarget
+
+	cloudBill []string
+	cloud     cloudFlags
 }
 
 func newPreviewCommand(o *options) *cobra.Command {
@@ -60,6 +65,8 @@ other Prometheus flags and variables are those of "meter try".`,
 	flags.StringVar(&f.pdf.file, "file", stdoutPath, "With -o pdf, write the drafts as one PDF to `PATH`; - is standard output")
 	flags.StringVar(&f.pdf.dir, "dir", "", "With -o pdf, write one PDF per draft to `DIRECTORY`")
 	flags.StringVar(&f.service, "prometheus-service", "", "The Service to use if the cluster has several, as `NAMESPACE/NAME`")
+	flags.StringArrayVar(&f.cloudBill, "cloud-bill", nil, "A `FILE` or directory of a cloud's bill in the FOCUS format; can be repeated")
+	f.cloud.add(flags)
 	f.add(flags)
 	return cmd
 }
@@ -93,7 +100,29 @@ func (o *options) previewRequest(cmd *cobra.Command, f *previewFlags) (q preview
 	if err := checkWriteDirectory(f.write); err != nil {
 		return q, err
 	}
-	return q, o.readManifests(cmd.Context(), f.files, &q.Manifests)
+	if err := o.readManifests(cmd.Context(), f.files, &q.Manifests); err != nil {
+		return q, err
+	}
+	q.CloudBills, err = o.previewCloudBills(cmd.Context(), f)
+	return q, err
+}
+
+func (o *options) previewCloudBills(ctx context.Context, f *previewFlags) (map[bill.Month][]cloudbill.Delivery, error) {
+	bills := map[bill.Month][]cloudbill.Delivery{}
+	if len(f.cloudBill) == 0 {
+		if !reflect.ValueOf(f.cloud).IsZero() {
+			return nil, bill.Invalidf("the flags for cloud costs need a bill: add --cloud-bill FILE")
+		}
+		return bills, nil
+	}
+	deliveries, err := o.readCloudBill(ctx, &f.cloud, f.cloudBill, 0)
+	if err != nil {
+		return nil, err
+	}
+	for month, delivery := range deliveries {
+		bills[month] = []cloudbill.Delivery{delivery}
+	}
+	return bills, nil
 }
 
 // previewPeriod returns the hours of a period that have ended.

@@ -232,7 +232,7 @@ func writeStatementLines(w io.Writer, s *statement.Statement) {
 		l := &s.Lines[i]
 		kind := strings.TrimSpace(fmt.Sprint(l.Kind, " ", l.AdjustmentID))
 		if l.Kind.Contractual() {
-			kind = strings.TrimSpace(fmt.Sprint(l.Kind, " ", l.TermID))
+			kind = strings.TrimSpace(fmt.Sprint(l.Kind, " ", cmp.Or(l.DisplayName, l.TermID)))
 		}
 		figures := func(r statement.Row) []any {
 			return []any{r.Dates, ungrouped(r.Quantity), l.Unit, ungrouped(r.UnitPrice)}

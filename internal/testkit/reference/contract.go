@@ -100,7 +100,7 @@ func meterOf(source string) string {
 }
 
 // A Ledger issues the statements of one BillingAccount, or of a namespace without one. Each close
-// computes all months anew, oldest first, and bills the difference from the earlier statements.
+// computes all months again, oldest first, and bills the difference from the earlier statements.
 type Ledger struct {
 	terms     map[string]map[string]MonthlyTerms // By Offering and meter.
 	contracts map[string]Contract                // By the month whose close stored them.

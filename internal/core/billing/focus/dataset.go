@@ -100,6 +100,11 @@ func (c *Charge) pricingQuantity() *big.Int {
 // Adjustment returns the row of an adjustment.
 func (d *Dataset) Adjustment(a *Adjustment) Row {
 	r := d.unpricedRow(&a.Entry, string(a.Kind)+": "+a.Reason+a.discountNote())
+	if a.Kind == bill.KindCloud {
+		r[fieldServiceName] = a.TermID
+		r[fieldServiceCategory] = "Other"
+		r[fieldServiceSubcategory] = "Other (Other)"
+	}
 	switch a.Kind.Definition().Category {
 	case bill.AlwaysUsage:
 		r.setUsage(a)

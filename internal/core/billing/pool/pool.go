@@ -78,7 +78,7 @@ type Share struct {
 	Amount   money.Micros
 }
 
-// Unrecovered reports whether the pool has an amount that nobody pays.
+// Unrecovered reports whether the pool has an amount but no recipient.
 func (p *Pool) Unrecovered() bool { return len(p.Total) > 0 && len(p.Recipients) == 0 }
 
 // Shares divides the total among the recipients by largest remainder, and each result among its

@@ -193,6 +193,7 @@ function paper(s) {
 /** @param {Statement} s */
 function lines(s) {
   const explain = (/** @type {StatementLine} */ line) => {
+    if (line.kind === 'cloud' || line.kind === 'shared') return link('explain', { subscription: line.uid, period: line.period });
     if (s.account && isContractual(line.kind)) return link('settlement', { account: s.account, period: line.period });
     return link('explain', line.kind === 'charge' || line.kind === 'terms'
       ? { subscription: line.uid, period: line.period, meter: sourceOf(line) || undefined }
