@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,11 +34,11 @@ func ReadCSV(file io.Reader, o Options) (Bill, error) {
 	if err != nil {
 		return nil, err
 	}
-	separator, skipped, err := findHeader(text)
+	records, err := findHeader(text)
 	if err != nil {
 		return nil, err
 	}
-	r := &csvRows{records: recordReader{in: text, separator: separator, lines: skipped}}
+	r := &csvRows{records: *records}
 	if err := r.records.next(); err != nil {
 		return nil, fmt.Errorf("cannot read the header: %w", err)
 	}
@@ -177,32 +178,35 @@ func (l *limitedExpansion) Read(p []byte) (int, error) {
 	return l.countingReader.Read(p)
 }
 
-// findHeader skips the lines before the header, such as a title, and returns their number.
-func findHeader(r *bufio.Reader) (separator byte, skipped int, _ error) {
+var linePattern = regexp.MustCompile(`[^\r\n]*(?:\r*\n|\r|$)`)
+
+// findHeader skips the lines before the header, such as a title, and returns a reader of the rest.
+func findHeader(r *bufio.Reader) (*recordReader, error) {
 	head, err := r.Peek(bufferSize)
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return 0, 0, errors.New("the file is truncated")
+		return nil, errors.New("the file is truncated")
 	case err != nil && !errors.Is(err, io.EOF):
-		return 0, 0, fmt.Errorf("cannot read the file: %w", err)
+		return nil, fmt.Errorf("cannot read the file: %w", err)
 	case len(bytes.TrimSpace(head)) == 0 && err != nil:
-		return 0, 0, ErrEmpty
+		return nil, ErrEmpty
 	case bytes.Count(head, []byte{0}) > len(head)/4:
-		return 0, 0, errors.New("the file is binary, or UTF-16 without a byte order mark: save it as CSV in UTF-8")
+		return nil, errors.New("the file is binary, or UTF-16 without a byte order mark: save it as CSV in UTF-8")
 	}
 	offset := 0
-	for line := range strings.Lines(string(head)) {
+	for skipped, line := range linePattern.FindAllString(string(head), -1) {
 		if !strings.Contains(columnKey(line), "billingperiodstart") {
 			offset += len(line)
-			skipped++
 			continue
 		}
-		if strings.Contains(strings.TrimSpace(line), "\r") {
-			return 0, 0, errors.New("the lines end with a carriage return alone: save the file with LF or CRLF")
-		}
 		count := func(separator byte) int { return strings.Count(line, string(rune(separator))) }
+		records := &recordReader{in: r, lines: skipped, lineEnd: '\n'}
+		records.separator = slices.MaxFunc([]byte(",;\t|"), func(a, b byte) int { return count(a) - count(b) })
+		if strings.HasSuffix(line, "\r") {
+			records.lineEnd = '\r'
+		}
 		_, err := r.Discard(offset)
-		return slices.MaxFunc([]byte(",;\t|"), func(a, b byte) int { return count(a) - count(b) }), skipped, err
+		return records, err
 	}
-	return 0, 0, errors.New("the file has no column BillingPeriodStart: export the bill in the FOCUS format, as CSV or Parquet")
+	return nil, errors.New("the file has no column BillingPeriodStart: export the bill in the FOCUS format, as CSV or Parquet")
 }

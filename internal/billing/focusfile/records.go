@@ -21,6 +21,7 @@ var (
 type recordReader struct {
 	in        *bufio.Reader
 	separator byte
+	lineEnd   byte // LF, also for CRLF, or CR.
 
 	firstLine, lines int // Of the current record, and how many have been read.
 	buffer           []byte
@@ -48,7 +49,7 @@ func (r *recordReader) next() error {
 	if err != nil {
 		return err
 	}
-	b := bytes.TrimSuffix(bytes.TrimSuffix(r.buffer, []byte("\n")), []byte("\r"))
+	b := bytes.TrimRight(r.buffer, "\r\n")
 	r.fields = r.fields[:0]
 	for at := 0; at <= len(b); at++ {
 		if at == len(b) || b[at] != '"' {
@@ -78,7 +79,7 @@ func (r *recordReader) next() error {
 func (r *recordReader) readLines() (quotes int, _ error) {
 	r.buffer = r.buffer[:0]
 	for {
-		part, err := r.in.ReadSlice('\n')
+		part, err := r.in.ReadSlice(r.lineEnd)
 		r.buffer = append(r.buffer, part...)
 		quotes += bytes.Count(part, []byte(`"`))
 		atEnd := errors.Is(err, io.EOF)

@@ -25,7 +25,7 @@ func FuzzRecordsAgreeWithEncodingCSV(f *testing.F) {
 		reference.FieldsPerRecord = -1
 		want, wantErr := reference.ReadAll()
 
-		r := &recordReader{in: bufio.NewReaderSize(strings.NewReader(text), 16), separator: ','}
+		r := &recordReader{in: bufio.NewReaderSize(strings.NewReader(text), 16), separator: ',', lineEnd: '\n'}
 		var got [][]string
 		err := r.next()
 		for ; err == nil; err = r.next() {
