@@ -109,7 +109,8 @@ func (d *draft) warnOfContested(cloud *cloudbill.Record) {
 	for _, namespace := range cloud.Contested {
 		d.warnings = append(d.warnings, bill.Blocker{
 			Reason: ReasonCloudCostsContested, Subject: namespace,
-			Message: "Several Subscriptions with cloudCosts meter this namespace at once. The oldest pays its cloud costs; end the others, or narrow their usageSources.",
+			Message: "Several Subscriptions with cloudCosts meter this namespace within the days of one row of the cloud's bill. The one that did so longest pays it, " +
+				"or else the oldest. End the others or narrow their usageSources, or move a part with adjust.",
 		})
 	}
 }

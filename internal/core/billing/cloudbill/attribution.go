@@ -47,7 +47,7 @@ type Record struct {
 	Currency string `json:"currency"` // The billing currency.
 	Items    []Item `json:"items"`    // Ordered by fate, namespace and service.
 
-	Contested []string `json:"-"` // The namespaces that several Subscriptions claim at once.
+	Contested []string `json:"-"` // The namespaces with a cost that several Subscriptions claim.
 }
 
 type itemKey struct {

@@ -85,13 +85,16 @@ func (c claims) extend(namespace string, next claim) {
 }
 
 // payer returns the Subscription that metered a cost's namespace longest within the cost's days,
-// the older one on a tie, or nil. contested means that several metered it throughout.
+// the older one on a tie, or nil. contested means that several metered it throughout, or each for a
+// part of a cost of several days.
 func (c claims) payer(cost *Cost) (payer *Version, contested bool) {
 	overlap := func(held claim) time.Duration {
 		return hour.Earlier(held.To, cost.To).Sub(hour.Later(held.From, cost.From))
 	}
 	var best []claim
+	long := cost.To.Sub(cost.From) > 24*time.Hour
 	for _, held := range c[cost.Namespace] {
+		contested = contested || long && overlap(held) > 0 && len(best) > 0 && best[0].payer != held.payer
 		switch length := overlap(held); {
 		case length <= 0:
 		case len(best) == 0 || length > overlap(best[0]):
@@ -104,5 +107,5 @@ func (c claims) payer(cost *Cost) (payer *Version, contested bool) {
 		return nil, false
 	}
 	oldest := slices.MinFunc(best, func(a, b claim) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.payer.UID, b.payer.UID)) })
-	return oldest.payer, len(best) > 1 && overlap(oldest) == cost.To.Sub(cost.From)
+	return oldest.payer, contested || len(best) > 1 && overlap(oldest) == cost.To.Sub(cost.From)
 }
