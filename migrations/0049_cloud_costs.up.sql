@@ -54,14 +54,18 @@ CREATE TABLE cloud_exports (
     delivered_at   TIMESTAMPTZ NOT NULL,
     checked_at     TIMESTAMPTZ NOT NULL, -- When the cloud was last known to have no newer version.
     covered_until  TIMESTAMPTZ NOT NULL,
+    ignored_at     TIMESTAMPTZ, -- Set if the export that was last read did not replace this one.
     row_count      BIGINT NOT NULL, -- Of its own month, like tagged_rows and sample.
     tagged_rows    BIGINT NOT NULL,
     stray_rows     BIGINT NOT NULL, -- Of other months.
     digest         BIGINT NOT NULL,
+    ends           BIGINT NOT NULL DEFAULT 0, -- The sum of the hashes of each file's last row.
     cluster_id     TEXT COLLATE "C" NOT NULL,
     source         TEXT COLLATE "C" NOT NULL,
+    ignored_cause  TEXT,
     settings       JSONB NOT NULL,
     sample         BIGINT[] NOT NULL, -- The smallest hashes of the rows.
+    stray_sample   BIGINT[] NOT NULL DEFAULT '{}',
     replaced       BIGINT[] NOT NULL, -- The digests of earlier versions.
 
     CONSTRAINT cloud_exports_pkey PRIMARY KEY (cluster_id, source, period),
@@ -75,13 +79,14 @@ CREATE TABLE cloud_export_costs (
     first_day      TIMESTAMPTZ NOT NULL,
     end_day        TIMESTAMPTZ NOT NULL,
     row_count      BIGINT NOT NULL,
-    digest         BIGINT NOT NULL, -- Of the rows. The same rows in two exports count once.
+    digest         BIGINT NOT NULL, -- Of the rows.
     excluded       BOOLEAN NOT NULL,
     cluster_id     TEXT COLLATE "C" NOT NULL,
     source         TEXT COLLATE "C" NOT NULL,
     namespace      TEXT COLLATE "C" NOT NULL,
     service        TEXT COLLATE "C" NOT NULL,
     currency       CHAR(3) NOT NULL,
+    overlap        TEXT NOT NULL DEFAULT 'distinct', -- Or repeated, if another export has these rows, or doubtful.
     amount         NUMERIC NOT NULL,
     usage_amount   NUMERIC NOT NULL
 );

@@ -99,6 +99,9 @@ func (f *fixture) store(exports []*Export) ([]Outcome, error) {
 func (f *fixture) put(modified string, rows ...string) string {
 	f.t.Helper()
 	outcomes, err := f.store(f.read(modified, rows...))
+	if partial, ok := errors.AsType[*PartialError](err); ok {
+		return "refused " + partial.Cause
+	}
 	f.must(err)
 	return strings.TrimSpace(string(outcomes[0].Result) + " " + outcomes[0].Cause)
 }

@@ -1,7 +1,9 @@
 package cloudimport
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -12,7 +14,6 @@ import (
 	"github.com/provider-finops/provider-finops/internal/billing/focusfile"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
-	"github.com/provider-finops/provider-finops/internal/core/billing/hour"
 )
 
 // ReasonDuplicateBill refuses rows that another source has.
@@ -25,7 +26,7 @@ type Result string
 const (
 	Imported  Result = "imported"
 	Unchanged Result = "unchanged"
-	Ignored   Result = "ignored" // It is older than the stored one, or partial.
+	Ignored   Result = "ignored" // It is older than the stored one.
 )
 
 // An Outcome is the result for one export.
@@ -33,6 +34,18 @@ type Outcome struct {
 	Month  bill.Month `json:"period"`
 	Result Result     `json:"result"`
 	Cause  string     `json:"cause,omitempty"` // Why it was ignored.
+
+	Warnings []string `json:"-"`
+}
+
+// A PartialError means that an export may be only a part of its month.
+type PartialError struct {
+	Month bill.Month
+	Cause string
+}
+
+func (e *PartialError) Error() string {
+	return fmt.Sprintf("the export of %s was not imported: %s", e.Month, e.Cause)
 }
 
 // An Import is a request to store exports.
@@ -41,11 +54,12 @@ type Import struct {
 
 	Exports []*Export
 	Now     time.Time
-	Force   bool // Store exports that look older or partial.
+	Force   bool // Store exports that look older, partial or like those of another source.
 }
 
 // Import stores all exports that are newer than the stored ones, or nothing. A
-// *bill.RefusalError means that another source has the same rows.
+// *bill.RefusalError means that another source has the same rows. The close warns of an export that
+// is ignored or causes a *PartialError.
 func (s Store) Import(ctx context.Context, q Import) (outcomes []Outcome, _ error) {
 	err := s.write(ctx, q.Name, q.Now, func(tx *session) error {
 		if err := tx.configure(ctx, q.Config, !q.CostJob); err != nil {
@@ -73,6 +87,9 @@ func (s Store) Import(ctx context.Context, q Import) (outcomes []Outcome, _ erro
 		_, err = tx.applyRates(ctx, q.Rates)
 		return err
 	})
+	if partial, ok := errors.AsType[*PartialError](err); ok {
+		return nil, cmp.Or(s.session(q.Name, q.Now).noteIgnored(ctx, partial.Month, partial.Cause), err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -86,35 +103,6 @@ func (e *Export) checkSettings(closed map[bill.Month]focusfile.Settings) error {
 		}
 	}
 	return nil
-}
-
-// A version is a row of cloud_exports.
-type version struct {
-	Source                               string
-	DeliveredAt, CheckedAt, CoveredUntil time.Time
-	Rows, TaggedRows, StrayRows, Digest  int64
-	Settings                             focusfile.Settings
-	Sample                               focusfile.Sample
-	Replaced                             []int64
-
-	Retired, Closed bool // Its source and its month.
-}
-
-func newVersion(e *Export, q *Import) *version {
-	own := e.Bill.Month(e.Month)
-	v := &version{
-		DeliveredAt: hour.Earlier(e.DeliveredAt, q.Now).Truncate(time.Microsecond), CoveredUntil: own.CoveredUntil(e.Month),
-		Rows: own.Rows, TaggedRows: own.Tagged, StrayRows: e.rows() - own.Rows,
-		Digest: e.Bill.Digest(), Settings: e.Options.For(e.Month), Sample: own.Sample,
-	}
-	if v.DeliveredAt.Before(e.Month.Start()) { // The file's time was lost.
-		v.DeliveredAt = q.Now.Truncate(time.Microsecond)
-	}
-	v.CheckedAt = v.DeliveredAt
-	if e.Listed && !q.CostJob { // The manifest was the newest when it was downloaded.
-		v.CheckedAt = hour.Later(v.CheckedAt, hour.Earlier(e.Files[len(e.Files)-1].Modified, q.Now))
-	}
-	return v
 }
 
 // importExport also returns the months whose deliveries can change.
@@ -131,12 +119,15 @@ func (s *session) importExport(ctx context.Context, e *Export, q *Import) (Outco
 			next.confirm(stored, q.CostJob)
 			return outcome, []bill.Month{e.Month}, s.putVersion(ctx, e.Month, next)
 		}
-		if cause := next.precedes(stored, e.Listed); cause != "" && !q.Force {
-			return Outcome{Month: e.Month, Result: Ignored, Cause: cause}, nil, nil
+		if cause := next.olderThan(stored, e.Listed); cause != "" && !q.Force {
+			return Outcome{Month: e.Month, Result: Ignored, Cause: cause}, nil, s.noteIgnored(ctx, e.Month, cause)
+		}
+		if outcome.Warnings, err = s.checkWhole(ctx, e, next, stored, q.Force); err != nil {
+			return outcome, nil, err
 		}
 		next.replace(stored)
 	}
-	if elsewhere, err := s.resolveDuplicates(ctx, e.Month, next, all); err != nil || elsewhere {
+	if elsewhere, err := s.resolveDuplicates(ctx, e, all, q.Force, &outcome); err != nil || elsewhere {
 		return outcome, nil, err
 	}
 	if err := s.putVersion(ctx, e.Month, next); err != nil {
@@ -150,76 +141,93 @@ func (s *session) importExport(ctx context.Context, e *Export, q *Import) (Outco
 	return outcome, append(former, e.months()...), s.copyCosts(ctx, e)
 }
 
-// confirm makes v a repetition of the stored version. A copy of a file is no new delivery.
-func (v *version) confirm(stored *version, redelivered bool) {
-	v.CheckedAt = hour.Later(v.CheckedAt, stored.CheckedAt)
-	v.Replaced = stored.Replaced
-	if !redelivered || v.DeliveredAt.Before(stored.DeliveredAt) {
-		v.DeliveredAt = stored.DeliveredAt
+// checkWhole returns a *PartialError, or warnings, if an export lacks rows of the stored version.
+func (s *session) checkWhole(ctx context.Context, e *Export, next, stored *version, force bool) (warnings []string, _ error) {
+	if e.Listed {
+		return nil, nil
 	}
+	sums, err := s.storedSums(ctx, s.source, e.Month)
+	if err != nil {
+		return nil, err
+	}
+	lacked := lackedRows(sums, e.Bill)
+	if cause := next.partOf(stored, e, lacked); cause != "" && !force {
+		return nil, &PartialError{Month: e.Month, Cause: cause + ", so it may be truncated or lack a part"}
+	}
+	if lacked > 0 {
+		warnings = append(warnings, fmt.Sprintf("%s lacks %d of the rows of the export that it replaces", e.Month, lacked))
+	}
+	return warnings, nil
 }
 
-// replace makes v the successor of the stored version. The same files with other settings are not outdated.
-func (v *version) replace(stored *version) {
-	const remembered = 200
-	v.Replaced = slices.DeleteFunc(slices.Clone(stored.Replaced), func(digest int64) bool { return digest == v.Digest })
-	if v.Settings.Equal(stored.Settings) {
-		v.Replaced = append(v.Replaced, stored.Digest)
-	}
-	v.Replaced = v.Replaced[max(len(v.Replaced)-remembered, 0):]
-}
-
-// precedes returns why v must not replace the stored version, or "". The rows count before the
-// time, which a copy changes. listed means that a manifest shows v to be whole.
-func (v *version) precedes(stored *version, listed bool) string {
-	const toleratedRows = 100 // Or one percent. A correction can merge or drop rows.
-	rows := v.Rows + v.StrayRows
-	lost := stored.Rows + stored.StrayRows - rows
-	completes := !listed && lost < 0 && stored.Sample.Within(v.Sample)
-	switch {
-	case v.CoveredUntil.Before(stored.CoveredUntil):
-		return fmt.Sprintf("its usage ends at %s, and that of the stored export at %s", v.CoveredUntil.Format(time.RFC3339), stored.CoveredUntil.UTC().Format(time.RFC3339))
-	case !listed && lost > 0 && (v.Sample.Within(stored.Sample) || lost > max(toleratedRows, stored.Rows/100)):
-		return fmt.Sprintf("it has %d rows, and the stored export has %d, so it may be truncated or lack a part", rows, rows+lost)
-	case !listed && slices.Contains(stored.Replaced, v.Digest):
-		return "it was imported before, and a newer export has replaced it"
-	case v.DeliveredAt.Before(stored.DeliveredAt) && v.CoveredUntil.Equal(stored.CoveredUntil) && !completes:
-		return fmt.Sprintf("it was written at %s, and the stored export at %s", v.DeliveredAt.UTC().Format(time.RFC3339), stored.DeliveredAt.UTC().Format(time.RFC3339))
-	}
-	return ""
+// noteIgnored makes the close warn, until the month is imported again.
+func (s *session) noteIgnored(ctx context.Context, month bill.Month, cause string) error {
+	const sql = "UPDATE cloud_exports SET ignored_at = @now, ignored_cause = @cause WHERE cluster_id = @cluster_id AND source = @source AND period = @period"
+	return s.exec(ctx, "record the ignored export", sql, pgx.NamedArgs{"period": month.Start(), "cause": cause})
 }
 
 // resolveDuplicates refuses rows that another source has, unless that one is retired: then an open
 // month moves to this source, and an unchanged closed one stays elsewhere.
-func (s *session) resolveDuplicates(ctx context.Context, month bill.Month, next *version, all []version) (elsewhere bool, _ error) {
+func (s *session) resolveDuplicates(ctx context.Context, e *Export, all []version, force bool, outcome *Outcome) (elsewhere bool, _ error) {
+	own := e.Bill.Month(e.Month)
 	for _, other := range all {
+		if other.Source == s.source {
+			continue
+		}
+		sums, err := s.storedSums(ctx, other.Source, e.Month)
+		if err != nil {
+			return false, err
+		}
+		theirs := sums.Month(e.Month)
+		theirs.Rows = other.Rows
+		theirs.Sample = other.Sample
 		switch {
-		case other.Source == s.source || !next.Sample.Resembles(other.Sample):
-		case other.Retired && !other.Closed:
+		case !mayShare(own, theirs):
+		case other.Retired && !other.Closed && own.Sample.Resembles(other.Sample) && 100*lackedRows(sums, e.Bill) <= other.Rows:
 			retired := *s
 			retired.source = other.Source
-			if _, err := retired.remove(ctx, month); err != nil {
+			if _, err := retired.remove(ctx, e.Month); err != nil {
 				return false, err
 			}
-		case other.Retired && other.Rows == next.Rows && slices.Equal(other.Sample, next.Sample):
+		case other.Retired && other.Rows == own.Rows && slices.Equal(other.Sample, own.Sample):
 			return true, nil
+		case force:
+			outcome.Warnings = append(outcome.Warnings, fmt.Sprintf("%s shares rows with source %s, and both are billed", e.Month, other.Source))
 		default:
 			return false, bill.Refuse(bill.Blocker{
-				Reason: ReasonDuplicateBill, Subject: month.String(),
-				Message: fmt.Sprintf("Source %[1]s has the same rows, which would be billed twice. Import them only there, or first run "+
-					"kubectl finops cloud-costs remove --database --source %[1]s --period %[2]s.", other.Source, month),
+				Reason: ReasonDuplicateBill, Subject: e.Month.String(),
+				Message: fmt.Sprintf("Source %[1]s has the same rows, or may have some of them, which would be billed twice. Import them only there, or first run "+
+					"kubectl finops cloud-costs remove --database --source %[1]s --period %[2]s. If they are different costs, import the files with --force.", other.Source, e.Month),
 			})
 		}
 	}
 	return false, nil
 }
 
-func (s *session) putVersion(ctx context.Context, month bill.Month, v *version) error {
-	return s.exec(ctx, "store the export", sqlFile("put_version"), pgx.NamedArgs{
-		"period": month.Start(), "delivered_at": v.DeliveredAt, "checked_at": v.CheckedAt, "covered_until": v.CoveredUntil,
-		"rows": v.Rows, "tagged_rows": v.TaggedRows, "stray_rows": v.StrayRows, "digest": v.Digest, "settings": v.Settings,
-		"sample": append([]int64{}, v.Sample...), "replaced": append([]int64{}, v.Replaced...),
+// A storedSum is a row of cloud_export_costs.
+type storedSum struct {
+	focusfile.Key
+	focusfile.Sum
+
+	Export, Month bill.Month
+}
+
+// storedSums returns the sums of an export, without anything else of its months.
+func (s *session) storedSums(ctx context.Context, source string, export bill.Month) (focusfile.Bill, error) {
+	sums := focusfile.Bill{}
+	q := s.query("read the export's costs", sqlFile("export_costs")+" AND export_period = @period", pgx.NamedArgs{"source": source, "period": export.Start()})
+	err := postgres.Each(ctx, s.db, q, func(row *storedSum) error {
+		row.addTo(sums, row.Month)
+		return nil
 	})
+	return sums, err
+}
+
+func (s *storedSum) addTo(sums focusfile.Bill, month bill.Month) {
+	if sums[month] == nil {
+		sums[month] = &focusfile.Month{Sums: map[focusfile.Key]*focusfile.Sum{}}
+	}
+	sums[month].Sums[s.Key] = new(s.Sum)
 }
 
 // deleteCosts deletes the sums of an export and returns their billing months.

@@ -27,8 +27,8 @@ func TestOnlyANewerExportReplaces(t *testing.T) {
 		{"A copy.", "2027-02-20", first, false, "unchanged", "7"},
 		{"A correction that is older than that copy.", "2027-02-05", second, false, "imported", "11"},
 		{"The first, downloaded again.", "2027-02-21", first, false, "ignored it was imported before", "11"},
-		{"An unknown earlier file, copied later.", "2027-02-21", []string{"2027-01-10 b 3", "2027-01-11 c 3", "2027-01-12 c 3"}, false, "ignored its usage ends at 2027-01-12", "11"},
-		{"Truncated at the end of a row.", "2027-02-21", second[:2], false, "ignored it has 2 rows, and the stored export has 3", "11"},
+		{"An unknown earlier file, copied later.", "2027-02-21", []string{"2027-01-10 b 3", "2027-01-11 c 3", "2027-01-12 c 3"}, false, "refused its usage ends at 2027-01-12", "11"},
+		{"Truncated at the end of a row.", "2027-02-21", second[:2], false, "refused it has 2 rows, and the stored export has 3", "11"},
 		{"An unknown earlier version.", "2027-02-03", append(second[:2:2], "2027-01-11 c 5"), false, "ignored it was written at 2027-02-03", "11"},
 		{"A person knows better.", "2027-02-21", second[:2], true, "imported", "3"},
 	} {

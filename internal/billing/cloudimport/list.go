@@ -39,6 +39,7 @@ type MonthListing struct {
 
 	MissingRates []string `json:"missingExchangeRates,omitempty"` // Currencies with rows that are not excluded.
 	MissingTag   string   `json:"missingTag,omitempty"`           // The namespace tag, if no row has it.
+	Ignored      string   `json:"ignored,omitempty"`              // Why the export that was last read was not imported.
 }
 
 // List describes a source, or all if name is empty.
@@ -80,6 +81,9 @@ func listMonths(ctx context.Context, snap *store.Snapshot, s *cloudbill.Source, 
 		m.CoveredUntil = m.CoveredUntil.UTC()
 		if e := s.Export(m.Month); e != nil && e.Rows > 0 && e.TaggedRows == 0 {
 			m.MissingTag = e.NamespaceTag
+		}
+		if e := s.Export(m.Month); e != nil {
+			m.Ignored = e.IgnoredCause
 		}
 		billing, err := snap.BillingCurrency(ctx, m.Month)
 		if err != nil {

@@ -23,6 +23,7 @@ type Local struct {
 	Paths       []string
 	Options     focusfile.Options
 	Period      bill.Month    // As in Scan.
+	Force       bool          // As in Scan.
 	ClockOffset time.Duration // Added to the files' times.
 }
 
@@ -33,7 +34,7 @@ func (l Local) Read(ctx context.Context) (exports []*Export, warnings []string, 
 	if err != nil {
 		return nil, nil, err
 	}
-	scan := &Scan{Open: openLocal, Options: l.Options, Local: true, Period: l.Period}
+	scan := &Scan{Open: openLocal, Options: l.Options, Local: true, Period: l.Period, Force: l.Force}
 	for found := range scan.Exports(ctx, files) {
 		e := found.Export
 		switch {
@@ -57,6 +58,9 @@ func (l Local) Read(ctx context.Context) (exports []*Export, warnings []string, 
 func (e *Export) Warnings() (all []string) {
 	for _, f := range e.Skipped {
 		all = append(all, fmt.Sprintf("skipping %s for %s, because newer files repeat its rows", f.Name, e.Month))
+	}
+	for _, f := range e.Overlapping {
+		all = append(all, fmt.Sprintf("all rows of %s count, although other files may have some of them", f.Name))
 	}
 	own := e.Bill.Month(e.Month)
 	settings := e.Options.For(e.Month)
@@ -157,18 +161,19 @@ func Deliveries(source string, exports []*Export, rates Rates) map[bill.Month]cl
 // delivery is the counterpart of sql/month_costs.sql.
 func delivery(source string, month bill.Month, exports []*Export, rates Rates) cloudbill.Delivery {
 	d := cloudbill.Delivery{Source: source, CoveredUntil: month.Start(), Rates: rates.In(month)}
-	for i, e := range exports {
+	var parts []*focusfile.Month
+	for _, e := range exports {
 		m := e.Bill.Month(month)
 		if e.Month == month {
 			d.CoveredUntil = m.CoveredUntil(month)
+			parts = slices.Insert(parts, 0, m)
+			continue
 		}
-		fresh := focusfile.Month{Sums: maps.Clone(m.Sums)}
-		maps.DeleteFunc(fresh.Sums, func(key focusfile.Key, sum *focusfile.Sum) bool {
-			return slices.ContainsFunc(exports[:i], func(earlier *Export) bool {
-				same := earlier.Bill.Month(month).Sums[key]
-				return same != nil && same.Digest == sum.Digest && same.Amount.Equal(sum.Amount)
-			})
-		})
+		parts = append(parts, &focusfile.Month{Sums: m.Sums, Sample: e.straySample()})
+	}
+	for i, overlapping := range overlaps(parts) {
+		fresh := focusfile.Month{Sums: maps.Clone(parts[i].Sums)}
+		maps.DeleteFunc(fresh.Sums, func(key focusfile.Key, _ *focusfile.Sum) bool { return overlapping[key] == repeated })
 		d.Costs = append(d.Costs, fresh.Costs()...)
 	}
 	return d

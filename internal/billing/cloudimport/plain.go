@@ -28,6 +28,7 @@ type plainFiles struct {
 	*Scan
 
 	byMonth  map[bill.Month][]File // Newest first.
+	last     map[string]bill.Month // The latest month of each file.
 	kept     map[string]map[bill.Month]focusfile.Bill
 	keptSums int
 }
@@ -40,6 +41,7 @@ func (p *plainFiles) classify(ctx context.Context, files []File) error {
 	files = slices.DeleteFunc(slices.Clone(files), File.isManifest)
 	slices.SortFunc(files, func(a, b File) int { return cmp.Or(b.Modified.Compare(a.Modified), cmp.Compare(b.Name, a.Name)) })
 	p.kept = map[string]map[bill.Month]focusfile.Bill{}
+	p.last = map[string]bill.Month{}
 	known := map[string]FileProgress{}
 	byMonth := map[bill.Month][]File{}
 	for _, f := range files {
@@ -50,6 +52,7 @@ func (p *plainFiles) classify(ctx context.Context, files []File) error {
 		known[f.Name] = progress
 		for _, month := range progress.Months {
 			byMonth[month] = append(byMonth[month], f)
+			p.last[f.Name] = month
 		}
 	}
 	p.byMonth = byMonth
@@ -134,14 +137,15 @@ func (p *plainFiles) export(ctx context.Context, month bill.Month) (*Export, err
 			if err != nil {
 				return nil, err
 			}
-			if err := folder.merge(&Export{Bill: rows, Files: []File{f}, DeliveredAt: f.Modified}); err != nil {
+			if err := folder.merge(&Export{Bill: rows, Files: []File{f}, DeliveredAt: f.Modified}, p.Force); err != nil {
 				return nil, err
 			}
 		}
-		if err := all.merge(folder); err != nil {
+		if err := all.merge(folder, p.Force); err != nil {
 			return nil, err
 		}
 	}
+	all.Mixed = slices.ContainsFunc(all.Files, func(f File) bool { return p.last[f.Name] > month })
 	return all, nil
 }
 
@@ -155,20 +159,49 @@ func (p *plainFiles) take(ctx context.Context, f File, month bill.Month) (focusf
 }
 
 // merge adds other files of the month, which are no newer, unless they are another version.
-func (e *Export) merge(other *Export) error {
+func (e *Export) merge(other *Export, force bool) error {
 	mine := e.Bill.Month(e.Month)
 	theirs := other.Bill.Month(e.Month)
 	repeats := theirs.Sample.Repeats(mine.Sample)
 	hasMore := theirs.CoveredUntil(e.Month).After(mine.CoveredUntil(e.Month)) || mine.Rows < theirs.Rows && mine.Sample.Within(theirs.Sample)
 	switch {
-	case repeats && !hasMore:
+	case repeats && !hasMore && 100*lackedRows(other.Bill, e.Bill) <= other.rows():
 		e.Skipped = slices.Concat(e.Skipped, other.Files, other.Skipped)
 		return nil
 	case repeats || theirs.Sample.Resembles(mine.Sample):
 		return fmt.Errorf("%s and %s look like two versions of %s, and the newer file may be outdated or partial: keep only one", e.Files[0].Name, other.Files[0].Name, e.Month)
 	}
+	if err := e.checkDisjoint(other); err != nil {
+		if !force {
+			return err
+		}
+		e.Overlapping = append(e.Overlapping, other.Files[0])
+	}
+	e.Overlapping = append(e.Overlapping, other.Overlapping...)
 	e.Files = append(e.Files, other.Files...)
 	e.Skipped = append(e.Skipped, other.Skipped...)
 	e.DeliveredAt = hour.Later(e.DeliveredAt, other.DeliveredAt)
 	return e.Bill.Add(other.Bill)
+}
+
+// checkDisjoint returns an error if adding other files may count rows twice. A bill can have equal
+// rows, so the parts that a cloud has numbered may share a few.
+func (e *Export) checkDisjoint(other *Export) error {
+	const (
+		equalPercent = 1
+		remedy       = "If they are different costs, join the files, or import them with --force"
+	)
+	name := other.Files[0].Name
+	numbered := numberedPart.MatchString(name)
+	for _, month := range other.months() {
+		mine := e.Bill.Month(month)
+		theirs := other.Bill.Month(month)
+		if numbered && sharesMore(theirs, mine, equalPercent) || !numbered && mayShare(theirs, mine) {
+			return fmt.Errorf("%s and newer files, such as %s, seem to share rows of %s: remove them from one. %s", name, e.Files[0].Name, month, remedy)
+		}
+	}
+	if !numbered && differInAmountsOnly(other.Bill.Month(e.Month), e.Bill.Month(e.Month), e.Month) {
+		return fmt.Errorf("%s and %s have the same days, namespaces and services in %s: keep only one version. %s", name, e.Files[0].Name, e.Month, remedy)
+	}
+	return nil
 }

@@ -53,6 +53,9 @@ func (s *session) publish(ctx context.Context, month bill.Month, c Config) (repl
 
 		Differs bool
 	}
+	if err := s.markOverlaps(ctx, month); err != nil {
+		return false, err
+	}
 	args := pgx.NamedArgs{"period": month.Start()}
 	current, err := postgres.One[row](ctx, s.db, s.query("compare the delivery", sqlFile("compare_delivery"), args))
 	if err != nil {
@@ -64,6 +67,46 @@ func (s *session) publish(ctx context.Context, month bill.Month, c Config) (repl
 		}
 	}
 	return current.Differs, s.exec(ctx, "update the delivery", sqlFile("update_delivery"), args)
+}
+
+// markOverlaps stores which late rows of a month another export has too.
+func (s *session) markOverlaps(ctx context.Context, month bill.Month) error {
+	type export struct {
+		Export bill.Month
+		Sample focusfile.Sample
+	}
+	args := pgx.NamedArgs{"period": month.Start()}
+	const reset = "UPDATE cloud_export_costs SET overlap = DEFAULT WHERE cluster_id = @cluster_id AND source = @source AND period = @period AND overlap <> 'distinct'"
+	if err := s.exec(ctx, "reset the overlaps", reset, args); err != nil {
+		return err
+	}
+	exports, err := postgres.All[export](ctx, s.db, s.query("read the samples", sqlFile("month_samples"), args))
+	if err != nil || len(exports) < 2 {
+		return err
+	}
+	byExport := focusfile.Bill{}
+	err = postgres.Each(ctx, s.db, s.query("read the month's costs", sqlFile("export_costs")+" AND period = @period", args), func(row *storedSum) error {
+		row.addTo(byExport, row.Export)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	parts := make([]*focusfile.Month, len(exports))
+	for i, e := range exports {
+		parts[i] = &focusfile.Month{Sums: byExport.Month(e.Export).Sums, Sample: e.Sample}
+	}
+	marks := []map[string]any{}
+	for i, overlapping := range overlaps(parts) {
+		for key, o := range overlapping {
+			marks = append(marks, map[string]any{
+				"export": exports[i].Export.Start(), "first_day": key.Period().From, "end_day": key.Period().To,
+				"namespace": key.Namespace, "service": key.Service, "currency": key.Currency, "excluded": key.Excluded, "overlap": o,
+			})
+		}
+	}
+	args["marks"] = marks
+	return s.exec(ctx, "store the overlaps", sqlFile("mark_overlaps"), args)
 }
 
 // replaceDelivery gives the month a new id, so that it is settled again if it is closed.

@@ -33,6 +33,9 @@ type Export struct {
 	Files   []File // A manifest is the last.
 	Skipped []File // Older versions that were found beside it.
 
+	Overlapping []File // Those that only Scan.Force has added.
+	Mixed       bool   // A file is also part of a later month's export, so it may only have late rows of this one.
+
 	Bill    focusfile.Bill
 	Options focusfile.Options // With which it was read.
 }
@@ -51,6 +54,7 @@ type Scan struct {
 
 	Local  bool       // The files may be copies, whose times do not show the order of writing.
 	Period bill.Month // If set, files without a manifest are the export of this month.
+	Force  bool       // Add up files that have a few rows in common.
 
 	// Progress, if set, lets the scan skip what has not changed. The scan updates its Files.
 	Progress *Progress

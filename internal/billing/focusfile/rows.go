@@ -199,6 +199,9 @@ func (a *adder) add(record []string) error {
 		}
 	}
 	row.Digest = a.hash(record, &key, &row, start, end)
+	if cell(record, a.resource) != "" {
+		m.Named++
+	}
 	return a.count(m.Month, &key, &row)
 }
 
@@ -274,13 +277,19 @@ func (a *adder) count(m *Month, key *Key, row *Sum) error {
 	if key.Namespace != "" {
 		m.Tagged++
 	}
-	m.Sample = m.Sample.with(row.Digest)
+	m.Ends = row.Digest
+	if row.Amount.Sign() != 0 {
+		m.sample(row.Digest)
+	}
 	return nil
 }
 
 func (a *adder) finish() (Bill, error) {
 	if err := a.amounts.finish(); err != nil {
 		return nil, err
+	}
+	for _, m := range a.bill {
+		m.flushSample()
 	}
 	return a.bill, nil
 }

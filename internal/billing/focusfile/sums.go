@@ -51,15 +51,43 @@ func (s *Sum) add(other *Sum) {
 	s.Digest += other.Digest
 }
 
+// Repeats reports whether two sums with the same Key have the same rows. other may be nil.
+func (s *Sum) Repeats(other *Sum) bool {
+	return other != nil && s.Rows == other.Rows && s.Digest == other.Digest && s.Amount.Equal(other.Amount)
+}
+
 // A Month holds the rows of one billing month.
 type Month struct {
 	Sums   map[Key]*Sum
 	Rows   int64
 	Tagged int64 // The rows that have the namespace tag.
+	Named  int64 // The rows that name a resource.
 	Sample Sample
+
+	// Ends is the sum of the hashes of each file's last row. It changes if a file is cut or missing.
+	Ends int64
+
+	unsampled []int64 // Hashes that are not merged into Sample yet.
 
 	// The ends of the latest usage of at most a day, and of any length, in seconds since 1970.
 	shortUsageEnd, usageEnd int64
+}
+
+// sample merges hashes in batches, because inserting each would move half of the sample.
+func (m *Month) sample(row int64) {
+	if row >= m.Sample.limit() {
+		return
+	}
+	m.unsampled = append(m.unsampled, row)
+	if len(m.unsampled) == sampleSize/2 {
+		m.flushSample()
+	}
+}
+
+func (m *Month) flushSample() {
+	slices.Sort(m.unsampled)
+	m.Sample = m.Sample.Union(m.unsampled)
+	m.unsampled = nil
 }
 
 // CoveredUntil returns the end of the latest usage, within the month. Rows of more than a day
@@ -123,9 +151,9 @@ func (b Bill) Add(other Bill) error {
 		to.Tagged += from.Tagged
 		to.shortUsageEnd = max(to.shortUsageEnd, from.shortUsageEnd)
 		to.usageEnd = max(to.usageEnd, from.usageEnd)
-		for _, row := range from.Sample {
-			to.Sample = to.Sample.with(row)
-		}
+		to.Named += from.Named
+		to.Ends += from.Ends
+		to.Sample = to.Sample.Union(from.Sample)
 		for key, sum := range from.Sums {
 			if held := to.Sums[key]; held != nil {
 				sum.add(held)

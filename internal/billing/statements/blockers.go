@@ -30,7 +30,7 @@ const (
 // would otherwise block all later ones.
 var Waivable = []string{
 	ReasonChargesNotFinal, ReasonHoursMissing, ReasonChargedTwice, ReasonMixedCurrencies, bill.ReasonDataDropped, ReasonAccountChanged,
-	ReasonCloudBillPending, ReasonCloudBillMissing, ReasonCloudTagMissing,
+	ReasonCloudBillPending, ReasonCloudBillMissing, ReasonCloudTagMissing, ReasonCloudRowsRepeated,
 }
 
 // check collects all blockers, the reasons why the month cannot be closed, and all

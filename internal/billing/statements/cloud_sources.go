@@ -12,6 +12,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
+	"github.com/provider-finops/provider-finops/internal/core/billing/decimal"
 )
 
 const (
@@ -24,6 +25,12 @@ const (
 
 	// ReasonCloudTagMissing is a blocker: Subscriptions pay cloud costs, but no row names a namespace.
 	ReasonCloudTagMissing = "CloudTagMissing"
+
+	// ReasonCloudRowsRepeated is a blocker: two exports may have the same rows of a month.
+	ReasonCloudRowsRepeated = "CloudRowsRepeated"
+
+	// ReasonCloudBillIgnored is a warning: the export that was last read looked older or partial.
+	ReasonCloudBillIgnored = "CloudBillIgnored"
 
 	// ReasonCloudBillPartial is a warning: an export may lack the end of the month.
 	ReasonCloudBillPartial = "CloudBillPartial"
@@ -39,6 +46,12 @@ func (d *draft) checkCloudSources(ctx context.Context, snap *store.Snapshot) err
 	sources, err := snap.CloudSources(ctx)
 	if err != nil {
 		return err
+	}
+	if err := d.checkLateCloudRows(ctx, snap); err != nil {
+		return err
+	}
+	for i := range sources {
+		d.warnOfIgnoredExports(&sources[i])
 	}
 	sources = slices.DeleteFunc(sources, func(s cloudbill.Source) bool { return s.State(d.Month, d.Now) == cloudbill.NotExpected })
 	for i := range sources {
@@ -85,6 +98,35 @@ func (d *draft) checkCloudSource(s *cloudbill.Source) {
 			due, e.DeliveredAt.UTC().Format(time.RFC3339), e.CheckedAt.UTC().Format(time.RFC3339), remedy)
 	case e.Rows > 0 && d.Month.End().Sub(e.CoveredUntil) > 24*time.Hour:
 		d.warnOfPartialBill(s, fmt.Sprintf("The bill has no usage after %s.", e.CoveredUntil.UTC().Format(time.RFC3339)))
+	}
+}
+
+func (d *draft) checkLateCloudRows(ctx context.Context, snap *store.Snapshot) error {
+	type lateRows struct {
+		Source, Currency string
+		Month            bill.Month
+		Rows             int64
+		Amount           decimal.Decimal
+	}
+	all, err := query[lateRows](ctx, snap, "the cloud's late rows", sqlFile("doubtful_cloud_rows"), pgx.NamedArgs{"period": d.Month.Start()})
+	for _, late := range all {
+		d.blockf(ReasonCloudRowsRepeated, late.Source, "Late rows of %s (%d, for %s %s) are in the export of another month, and a second export may have some of them. "+
+			"Import the files without the repeated rows, or allow this reason to bill all.", late.Month, late.Rows, late.Amount, late.Currency)
+	}
+	return err
+}
+
+// warnOfIgnoredExports includes those of closed months, because the statement would bill their difference.
+func (d *draft) warnOfIgnoredExports(s *cloudbill.Source) {
+	for _, e := range s.Exports {
+		if e.Month > d.Month || e.IgnoredAt.Before(d.Month.Start()) {
+			continue
+		}
+		d.warnings = append(d.warnings, bill.Blocker{
+			Reason: ReasonCloudBillIgnored, Subject: s.Name,
+			Message: fmt.Sprintf("An export of %s was not imported at %s: %s. If it is right, import it with --force or, for a CostJob, run cloud-costs remove.",
+				e.Month, e.IgnoredAt.UTC().Format(time.RFC3339), e.IgnoredCause),
+		})
 	}
 }
 

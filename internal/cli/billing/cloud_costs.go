@@ -45,7 +45,7 @@ func (o *options) cloudStore(ctx context.Context) (cloudimport.Store, error) {
 	return cloudimport.Store{Pool: db.Pool, ClusterID: db.ClusterID}, nil
 }
 
-// listCloudSources also warns of missing exchange rates.
+// listCloudSources also warns of missing exchange rates and ignored exports.
 func (o *options) listCloudSources(ctx context.Context, name string) (all []cloudimport.Listing, _ error) {
 	err := o.read(ctx, func(snap *store.Snapshot) (err error) {
 		all, err = cloudimport.List(ctx, snap, name, o.now())
@@ -53,6 +53,9 @@ func (o *options) listCloudSources(ctx context.Context, name string) (all []clou
 	})
 	for _, source := range all {
 		for _, m := range source.Deliveries {
+			if m.Ignored != "" {
+				o.warnf("an export of %s was not imported into source %s: %s; if it is right, import it with --force", m.Month, source.Name, m.Ignored)
+			}
 			if len(m.MissingRates) > 0 {
 				o.warnf("%s of source %s has no exchange rate for %s, so those rows cannot be billed", m.Month, source.Name, strings.Join(m.MissingRates, ", "))
 			}

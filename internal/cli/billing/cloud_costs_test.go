@@ -12,7 +12,7 @@ import (
 // cloudTenant stores a Subscription that pays the cloud costs of its namespace in EUR, plus 10%.
 func cloudTenant(t *testing.T, namespace, since string) *billingtest.DB {
 	db := billingtest.New(t)
-	db.CustomBook("{}")
+	db.CustomBook("[]")
 	db.Subscription(billingtest.Subscription{
 		Namespace: namespace, Name: "app", Source: namespace, ActivatedAt: billingtest.At(since), Pricing: `{"cloudCosts": {"factorMilli": 1100}}`,
 	})
@@ -71,7 +71,7 @@ func TestCloudCosts(t *testing.T) {
 		{load + "--source aws --namespace-tag namespace", 0, "2027-01 acme yes 1 999 USD 2027-01: imported."},
 		{load + "--source aws", 0, "2027-01: unchanged."},
 		{load + "--source copy", 3, "DuplicateBill 2027-01 Source aws has the same rows"},
-		{"cloud-costs import -f DIR/cut.csv --source aws", 0, "2027-01 was not imported: it has 2 rows"},
+		{"cloud-costs import -f DIR/cut.csv --source aws", 3, "Nothing was imported: it has 2 rows"},
 		{"cloud-costs set-rates --source aws --exchange-rate usd=0.5", 0, "2027-01: changed."},
 		{"cloud-costs list", 0, "aws 2027-01 Pending - 3 USD 1099.0000001 USD 0.5 2027-02-03T12:00:00Z"},
 		{jan, 3, "CloudBillPending aws The cloud's bill is complete from 2027-02-06T00:00:00Z"},

@@ -110,14 +110,14 @@ func (f *cloudFlags) exchangeRates() (rates cloudimport.Rates, _ error) {
 	return rates, nil
 }
 
-// readCloudBill reads files and directories without a database, and prints the warnings. If period
-// is not zero, they are the export of that month.
-func (o *options) readCloudBill(ctx context.Context, f *cloudFlags, paths []string, period bill.Month) (map[bill.Month]cloudbill.Delivery, error) {
+// readCloudBill reads files and directories without a database, and prints the warnings.
+func (o *options) readCloudBill(ctx context.Context, f *cloudFlags, files cloudimport.Local) (map[bill.Month]cloudbill.Delivery, error) {
 	c, err := f.apply(cloudimport.Config{Name: "files"})
 	if err != nil {
 		return nil, err
 	}
-	exports, err := o.readExports(ctx, cloudimport.Local{Paths: paths, Period: period, Options: focusfile.Options{Settings: c.Settings}})
+	files.Options.Settings = c.Settings
+	exports, err := o.readExports(ctx, files)
 	if err != nil {
 		return nil, err
 	}

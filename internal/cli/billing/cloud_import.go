@@ -15,6 +15,7 @@ import (
 
 	"github.com/provider-finops/provider-finops/internal/billing/cloudimport"
 	"github.com/provider-finops/provider-finops/internal/billing/focusfile"
+	"github.com/provider-finops/provider-finops/internal/billing/statements"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
@@ -52,7 +53,7 @@ A source keeps its settings, so a later import needs only the flags that change.
 			if !c.dryRun {
 				return c.run(cmd.Context(), cmd.Flags().Changed("complete-after"))
 			}
-			deliveries, err := o.readCloudBill(cmd.Context(), &c.cloudFlags, c.paths, c.month)
+			deliveries, err := o.readCloudBill(cmd.Context(), &c.cloudFlags, cloudimport.Local{Paths: c.paths, Period: c.month, Force: c.force})
 			if err != nil {
 				return err
 			}
@@ -65,7 +66,7 @@ A source keeps its settings, so a later import needs only the flags that change.
 	flags.StringVar(&c.period, "period", "", "The `MONTH` whose export the files are (default: by their rows)")
 	flags.DurationVar(&c.completeAfter, "complete-after", cloudimport.DefaultCompleteAfter, "How long after its end the cloud has delivered all of a month")
 	flags.BoolVar(&c.dryRun, "dry-run", false, "Print the sums by the given flags alone, without a database")
-	flags.BoolVar(&c.force, "force", false, "Replace a month even if the files look older or partial")
+	flags.BoolVar(&c.force, "force", false, "Import files even if they look older or partial, or share rows")
 	c.add(flags)
 	return cmd
 }
@@ -102,11 +103,18 @@ func (c *cloudImport) run(ctx context.Context, setCompleteAfter bool) error {
 	if err != nil {
 		return err
 	}
-	exports, err := c.readExports(ctx, cloudimport.Local{Paths: c.paths, Period: c.month, Options: focusfile.Options{Settings: config.Settings, ByMonth: source.Closed}})
+	exports, err := c.readExports(ctx, cloudimport.Local{Paths: c.paths, Period: c.month, Force: c.force, Options: focusfile.Options{Settings: config.Settings, ByMonth: source.Closed}})
 	if err != nil {
 		return err
 	}
 	outcomes, err := db.Import(ctx, cloudimport.Import{Config: config, Exports: exports, Now: c.now(), Force: c.force})
+	if partial, ok := errors.AsType[*cloudimport.PartialError](err); ok {
+		return bill.Refuse(bill.Blocker{
+			Reason: statements.ReasonCloudBillPartial, Subject: partial.Month.String(),
+			Message: fmt.Sprintf("Nothing was imported: %s. Give all parts of the month at once. If these files are all of it, add --force; "+
+				"if they are another month's export, add --period.", partial.Cause),
+		})
+	}
 	if err != nil {
 		return err
 	}
@@ -127,8 +135,8 @@ func (c *cloudImport) warnOfOutcome(outcome cloudimport.Outcome, closed map[bill
 	if isClosed && !kept.Equal(settings) {
 		c.warnf("%s is closed, and keeps the settings that it was closed with", outcome.Month)
 	}
-	if outcome.Result == cloudimport.Ignored {
-		c.warnf("%s was not imported: %s; if these files are right, add --force, or --period if they are another month's export", outcome.Month, outcome.Cause)
+	for _, warning := range outcome.Warnings {
+		c.warn(warning)
 	}
 	if isClosed && outcome.Result == cloudimport.Imported {
 		c.warnf("%s is closed: the next statement bills the difference", outcome.Month)

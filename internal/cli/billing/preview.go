@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/provider-finops/provider-finops/internal/billing/cloudimport"
 	"github.com/provider-finops/provider-finops/internal/billing/preview"
 	"github.com/provider-finops/provider-finops/internal/cli/plugin"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
@@ -115,7 +116,7 @@ func (o *options) previewCloudBills(ctx context.Context, f *previewFlags) (map[b
 		}
 		return bills, nil
 	}
-	deliveries, err := o.readCloudBill(ctx, &f.cloud, f.cloudBill, 0)
+	deliveries, err := o.readCloudBill(ctx, &f.cloud, cloudimport.Local{Paths: f.cloudBill})
 	if err != nil {
 		return nil, err
 	}

@@ -107,7 +107,7 @@ func TestPreview(t *testing.T) {
 	server := previewServer(t)
 	for name, test := range map[string]func(*testing.T, string){
 		"Defaults": testPreviewDefaults, "Manifests": testPreviewManifests, "BadInput": testPreviewBadInput,
-		"Write": testPreviewWrite, "WrittenFiles": testPreviewWrittenFiles, "Cluster": testPreviewCluster,
+		"Write": testPreviewWrite, "WrittenFiles": testPreviewWrittenFiles, "Cluster": testPreviewCluster, "CloudBill": testPreviewCloudBill,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, server) })
 	}

@@ -139,16 +139,23 @@ func (r *run) store(ctx context.Context, e *cloudimport.Export) (refusal string,
 	if refused, ok := errors.AsType[*bill.RefusalError](err); ok {
 		return refused.Blockers[0].Message, nil
 	}
+	if partial, ok := errors.AsType[*cloudimport.PartialError](err); ok {
+		return r.refusal(e.Month, partial.Cause), nil
+	}
 	if err != nil {
 		return "", fmt.Errorf("cannot store %s: %w", e.Month, err)
 	}
 	outcome := outcomes[0]
 	r.Log.Info("Read an export", "month", e.Month, "result", outcome.Result, "files", len(e.Files))
-	for _, warning := range e.Warnings() {
+	for _, warning := range append(e.Warnings(), outcome.Warnings...) {
 		r.Log.Info(warning)
 	}
 	if outcome.Result == cloudimport.Ignored {
-		return fmt.Sprintf("%s. If the bucket is right, run kubectl finops cloud-costs remove --database --source %s --period %s.", outcome.Cause, r.config.Name, e.Month), nil
+		return r.refusal(e.Month, outcome.Cause), nil
 	}
 	return "", nil
+}
+
+func (r *run) refusal(month bill.Month, cause string) string {
+	return fmt.Sprintf("%s. If the bucket is right, run kubectl finops cloud-costs remove --database --source %s --period %s.", cause, r.config.Name, month)
 }

@@ -1,10 +1,13 @@
 package monthclose
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
 	"github.com/provider-finops/provider-finops/internal/billing/cloudimport"
+	"github.com/provider-finops/provider-finops/internal/billing/focusfile"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -29,4 +32,26 @@ func TestTheCloseWaitsForTheCloud(t *testing.T) {
 	f.must(db.Retire(t.Context(), "finops/aws", f.now))
 	f.run()
 	f.wantClosed("2027-01 Platform")
+}
+
+func TestTheCloseReportsATruncatedCloudBill(t *testing.T) {
+	const text = "BillingPeriodStart,BillingCurrency,ServiceName,BilledCost\n2027-01-01,EUR,RDS,1\n"
+	f := newFixture(t)
+	f.charge("acme", "2027-01")
+	f.now = at("2027-02-06")
+	load := func(text string) error {
+		rows, err := focusfile.ReadCSV(strings.NewReader(text), focusfile.Options{})
+		f.must(err)
+		_, err = cloudimport.Store{Pool: f.Pool, ClusterID: billingtest.Cluster}.Import(t.Context(), cloudimport.Import{
+			Config: cloudimport.Config{Name: "aws"}, Now: f.now,
+			Exports: []*cloudimport.Export{{Month: bill.MonthNamed("2027-01"), DeliveredAt: f.now, Bill: rows}},
+		})
+		return err
+	}
+	f.must(load(text + "2027-01-01,EUR,S3,2\n"))
+	if load(text) == nil {
+		t.Error("a truncated file was imported")
+	}
+	f.run()
+	f.wantCondition(v1alpha1.TypeCloseWarnings, v1alpha1.ReasonClosedWithWarnings, "CloudBillIgnored")
 }

@@ -28,6 +28,10 @@ type Export struct {
 
 	Rows, TaggedRows int64
 	NamespaceTag     string
+
+	// These are set if the export that was last read did not replace this one.
+	IgnoredAt    time.Time
+	IgnoredCause string
 }
 
 // A State says whether a Source has all of a month.
