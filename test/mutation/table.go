@@ -37,6 +37,7 @@ func allMutants() []mutant {
 		pricingMutants(),
 		statementMutants(),
 		monthMutants(),
+		platformMutants(),
 		billingAPIMutants(),
 		forecastMutants(),
 		lifecycleMutants(),

@@ -242,6 +242,15 @@ func TestALaterDeliveryIsBilledOnTheNextStatement(t *testing.T) {
 	f.want(f.closeAndCompare("2027-03"))
 }
 
+func TestAnotherDeliveryAloneSettlesAClosedMonthAgain(t *testing.T) {
+	f := newFixture(t)
+	f.cloudTenant(subscription{Namespace: "a", Name: "app"})
+	f.CloudBill("2027-01", "", cloudCost{Day: "2027-01-03", Namespace: "a", Service: "RDS", Amount: "100"})
+	f.want(f.totals("2027-01"), "= a 110.00")
+	f.CloudBill("2027-01", "", cloudCost{Day: "2027-01-03", Namespace: "a", Service: "RDS", Amount: "120"})
+	f.want(f.totals("2027-02"), "= a 22.00")
+}
+
 func TestCloudCostsFollowTheSubscriptionOfTheirDay(t *testing.T) {
 	f := newFixture(t)
 	f.cloudTenant(subscription{Namespace: "a", Name: "first", ActivatedAt: at("2027-01-05"), DeactivatedAt: at("2027-01-15T20")})
