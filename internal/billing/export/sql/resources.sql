@@ -76,7 +76,7 @@ WITH billed AS NOT MATERIALIZED (
      UNION ALL
     SELECT subscription_uid, json_build_object('line', json_build_object(
                'serial', serial, 'line', line, 'version', subscription_version_id, 'period', period, 'kind', kind, 'meter', meter,
-               'adjustment', adjustment_id, 'exact', exact_micros, 'amount', amount_micros))
+               'adjustment', adjustment_id, 'term', term_id, 'exact', exact_micros, 'amount', amount_micros))
       FROM statement_lines
      WHERE cluster_id = @cluster_id AND serial = ANY (@serials::bigint[]) AND subscription_uid IS NOT NULL
        AND (@owned::uuid[] IS NULL OR subscription_uid = ANY (@owned))
