@@ -1,11 +1,13 @@
 package month
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/settlement"
 )
@@ -46,6 +48,53 @@ func (l *Loader) CorrectionChange(ctx context.Context, accountUID string, correc
 		return nil, err
 	}
 	return settlement.Difference(after.Lines, before.Lines)
+}
+
+// A Reversal undoes a re-rating or waives idle shares, and is not stored yet.
+type Reversal struct {
+	ID, Reverses string
+	Lines        []settlement.Line // Its rows, which are of one month.
+}
+
+// ReversalChange returns what a reversal adds to the statements that bill it, besides its own
+// lines. That is nothing if retention has dropped its month. The Snapshot must have no scope.
+func ReversalChange(ctx context.Context, s *store.Snapshot, r Reversal, now time.Time) ([]settlement.Line, error) {
+	month := r.Lines[0].Period
+	before, err := unbookedThrough(ctx, s, Options{TermsOnly: true}, month, now)
+	if err != nil {
+		return nil, err
+	}
+	after, err := unbookedThrough(ctx, s, Options{TermsOnly: true, reversal: r}, month, now)
+	if err != nil {
+		return nil, err
+	}
+	return settlement.Difference(after, before)
+}
+
+// unbookedThrough returns the lines that the closes compute, up to the one that bills a change of a month.
+func unbookedThrough(ctx context.Context, s *store.Snapshot, o Options, changed bill.Month, now time.Time) ([]settlement.Line, error) {
+	l, err := NewLoader(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	byMonth, err := l.requestsThrough(ctx, changed, now)
+	if err != nil {
+		return nil, err
+	}
+	if _, retained := byMonth[changed]; !retained {
+		return nil, nil
+	}
+	byMonth[changed] = request{month: changed, idle: true, contract: true}
+	var v view
+	if v.Versions, err = s.Versions(ctx, nil); err != nil {
+		return nil, err
+	}
+	months, err := l.loadAll(ctx, slices.SortedFunc(maps.Values(byMonth), func(a, b request) int { return cmp.Compare(a.month, b.month) }), v)
+	if err != nil {
+		return nil, err
+	}
+	result, err := settlement.Settle(nil, months...)
+	return result.Lines, err
 }
 
 // requestsThrough returns the retained months that are settled up to the close that bills a

@@ -12,6 +12,7 @@
 //	IdleChange        rerate                 final              current
 //	ContractChange    rerate                 to the cut-offs    current
 //	CorrectionChange  adjust                 all                current
+//	ReversalChange    adjust --reverse       all                current
 //	OfAccount         explain                all                current
 //
 // [Plain] has the same inputs as values, for kubectl finops preview, which has no database.

@@ -123,10 +123,16 @@ func (l *Loader) readReratings(ctx context.Context, month bill.Month, h history)
 	if r.all, err = l.snapshot.AllReratings(ctx, month); err != nil {
 		return r, err
 	}
-	if h == current {
-		r.reversals, err = l.snapshot.Reversals(ctx)
+	if h != current {
+		return r, nil
 	}
-	return r, err
+	if r.reversals, err = l.snapshot.Reversals(ctx); err != nil {
+		return r, err
+	}
+	if pending := l.options.reversal; pending.ID != "" {
+		r.reversals[pending.Reverses] = pending.ID
+	}
+	return r, nil
 }
 
 // inEffect returns the layers that count, and their ids. recorded are the ids that a close stored.
@@ -146,11 +152,18 @@ func (r reratings) inEffect(recorded []string) (layers []*rerating.Layer, ids []
 	return layers, ids
 }
 
-// readAdjustments returns those of a month that a query selects and the history includes.
+// readAdjustments returns those of a month that a query selects and the history includes, followed
+// by all lines of a pending reversal.
 func (l *Loader) readAdjustments(ctx context.Context, what, sql string, month bill.Month, uids []string, h history) ([]settlement.Line, error) {
 	args := pgx.NamedArgs{"from": month.Start(), "uids": uids, "before": nil}
 	if h == asClosed {
 		args["before"] = l.options.AsOf.End()
 	}
-	return postgres.All[settlement.Line](ctx, l.snapshot.Tx, l.snapshot.Query(what, sql, args))
+	lines, err := postgres.All[settlement.Line](ctx, l.snapshot.Tx, l.snapshot.Query(what, sql, args))
+	for _, pending := range l.options.reversal.Lines {
+		if pending.Period == month {
+			lines = append(lines, pending)
+		}
+	}
+	return lines, err
 }

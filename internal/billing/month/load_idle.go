@@ -114,9 +114,11 @@ func (l *Loader) loadIdle(ctx context.Context, r request, v view, reratings rera
 		m.Changes[each.ID] = l.sharing.changes(quantities, v.Subscriptions)
 	}
 
-	if m.Booked, err = l.readAdjustments(ctx, "the booked idle shares", sqlFile("booked_shares"), r.month, v.UIDs, v.history); err != nil {
+	booked, err := l.readAdjustments(ctx, "the booked idle shares", sqlFile("booked_shares"), r.month, v.UIDs, v.history)
+	if err != nil {
 		return nil, err
 	}
+	m.Booked = ofKind(booked, bill.KindIdle)
 	return m, nil
 }
 

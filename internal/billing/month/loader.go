@@ -31,6 +31,8 @@ type Options struct {
 	// ProposedCloud has the factor for cloud costs of the same Offerings, in thousandths, or zero
 	// for one that bills none. Only [Loader.WhatIf] applies it.
 	ProposedCloud map[string]int64
+
+	reversal Reversal // It counts as stored.
 }
 
 // A Loader loads the months of one Snapshot. It reads each table once, when first needed. In a

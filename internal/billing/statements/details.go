@@ -57,6 +57,8 @@ func (d *draft) setDetails(prices priceList, meters meterLabels, drawn contract.
 				l.LineDetails = prices.details(s.Currency, l)
 			} else if l.AdjustmentID == contractID {
 				l.LineDetails = d.contractDetails(explained[l.Period], s, l)
+			} else if l.Kind == bill.KindSurcharge { // A re-rating or its reversal has booked it.
+				l.DisplayName = d.contractDetails(explained[l.Period], s, l).DisplayName
 			}
 		}
 		s.Detailed = true

@@ -1,6 +1,9 @@
 package billing
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -38,6 +41,30 @@ func TestAdjustAnAccount(t *testing.T) {
 		got := runPlugin(t, db.DSN, strings.Fields(tc.command)...).wantCode(t, tc.code)
 		if !strings.Contains(strings.Join(strings.Fields(got.stdout+got.stderr), " "), tc.want) {
 			t.Errorf("%s: want %q in:\n%s%s", tc.command, tc.want, got.stdout, got.stderr)
+		}
+	}
+}
+
+// A fee of 100 is re-rated to 300, under a discount of 12%.
+func TestReverseARerating(t *testing.T) {
+	const fee = `{"tickAlignment": "MonthBoundary", "period": "1", "priceMicros": %d}`
+	db := billingtest.New(t)
+	db.Account(billingtest.Account{Name: "acme", Terms: `"discounts": [{"id": "contract", "percent": "12"}]`})
+	s := db.Subscription(billingtest.Subscription{
+		Namespace: "shop", Name: "web", NamespaceLabels: billingtest.Tenant("acme"), ActivatedAt: billingtest.At("2026-12"), Fee: fmt.Sprintf(fee, 100_000_000),
+	})
+	db.Charge(s, billingtest.Charge{Hour: billingtest.At("2027-01-31T23"), Micros: 100_000_000})
+	prices := filepath.Join(t.TempDir(), "prices.json")
+	offering := fmt.Appendf(nil, `{"apiVersion": "finops.stakater.com/v1alpha1", "kind": "Offering", "metadata": {"namespace": "catalogue", "name": "standard"},
+		"spec": {"pricing": {"subscriptionFee": `+fee+`}}}`, 300_000_000)
+	if err := os.WriteFile(prices, offering, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runPlugin(t, db.DSN, "rerate", "--id", "fix", "--reason", "Mispriced", "--period", "2027-01", "-f", prices).wantCode(t, 0)
+	got := runPlugin(t, db.DSN, "adjust", "--id", "undo", "--reason", "Mistake", "--reverse", "fix", "--dry-run").wantCode(t, 0)
+	for _, want := range []string{"Together, the statements for 2027-01 change by -176.00 EUR", "discount contract 2027-01 24.000000 EUR"} {
+		if !strings.Contains(strings.Join(strings.Fields(got.stdout), " "), want) {
+			t.Errorf("want %q in:\n%s", want, got.stdout)
 		}
 	}
 }

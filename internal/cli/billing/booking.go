@@ -85,10 +85,15 @@ func writeAdjustments(w io.Writer, booked statements.BookingResult) {
 		fmt.Fprintln(w, "These prices change no amount. Nothing was written.")
 		return
 	}
-	if booked.Adjustments[0].Amount == 0 {
-		fmt.Fprintln(w, "This changes no amount, only the prices that later re-ratings of the month build on.")
-	} else {
+	switch {
+	case booked.Adjustments[0].Amount != 0:
 		writeAmounts(w, booked)
+		writeChanges(w, booked)
+	case len(booked.TermChanges)+len(booked.ContractChange) > 0:
+		fmt.Fprintln(w, "This changes no charge.")
+		writeChanges(w, booked)
+	default:
+		fmt.Fprintln(w, "This changes no amount, only the prices that later re-ratings of the month build on.")
 	}
 	switch first := booked.Adjustments[0]; {
 	case booked.Created:
@@ -109,6 +114,10 @@ func writeAmounts(w io.Writer, booked statements.BookingResult) {
 		t.row(append(totalLabel(5), total)...)
 	}
 	t.write(w)
+}
+
+// writeChanges shows what follows from the rows.
+func writeChanges(w io.Writer, booked statements.BookingResult) {
 	writeEffect(w, booked)
 	if len(booked.IdleChange) > 0 {
 		fmt.Fprintf(w, "\nThe month's idle shares change by %s. They are booked when it is closed.\n", formatSums(booked.IdleChange))
@@ -118,18 +127,27 @@ func writeAmounts(w io.Writer, booked statements.BookingResult) {
 	}
 }
 
-// writeEffect shows what a manual adjustment changes its statement by, and through which terms.
+// writeEffect shows what a manual adjustment or a reversal changes its statements by, and through which terms.
 func writeEffect(w io.Writer, booked statements.BookingResult) {
 	if booked.StatementChange == nil {
 		return
 	}
 	a := booked.Adjustments[0]
-	total := a.BillingPeriod.String() + " changes by " + booked.StatementChange[a.Currency].Decimal() + " " + a.Currency
+	total := fmt.Sprintf("The statement for %s changes by %s %s", a.BillingPeriod, booked.StatementChange[a.Currency].Decimal(), a.Currency)
+	terms := "the account's terms"
+	if a.Kind != bill.KindCorrection && !a.Kind.AfterTerms() {
+		change := number("0")
+		if len(booked.StatementChange) > 0 {
+			change = formatSums(booked.StatementChange)
+		}
+		total = fmt.Sprintf("Together, the statements for %s change by %s", a.BillingPeriod, change)
+		terms = "what the close computes"
+	}
 	if len(booked.TermChanges) == 0 {
-		fmt.Fprintf(w, "\nThe statement for %s.\n", total)
+		fmt.Fprintf(w, "\n%s.\n", total)
 		return
 	}
-	fmt.Fprintf(w, "\nThe statement for %s, after the account's terms and with the charges so far:\n\n", total)
+	fmt.Fprintf(w, "\n%s, after %s and with the charges so far:\n\n", total, terms)
 	t := newTable("TERM", "PERIOD", "CHANGE")
 	for _, c := range booked.TermChanges {
 		t.row(strings.TrimSpace(string(c.Kind)+" "+c.TermID), c.Period, number(c.Amount.Decimal()+" "+c.Currency))
