@@ -52,10 +52,7 @@ func (l *Loader) loadContract(ctx context.Context, r request, v view, reratings 
 
 	layers, ids := reratings.inEffect(c.Reratings)
 	c.Reratings = ids
-	platform := platformRequest{month: r.month, recorded: c.Platform, layers: layers}
-	if r.closing {
-		platform.charges = charges
-	}
+	platform := platformRequest{month: r.month, recorded: c.Platform, layers: layers, closing: r.closing, charges: charges}
 	if err := l.setPlatform(ctx, c, platform, v); err != nil {
 		return nil, err
 	}

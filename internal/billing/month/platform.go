@@ -30,6 +30,28 @@ func (l *Loader) Platform(ctx context.Context, month bill.Month) (contract.Platf
 	return l.loadPlatform(ctx, platformRequest{month: month, recorded: recorded.Platform, layers: layers, allCloud: true}, view{})
 }
 
+// PooledBefore returns the open months before end that have a SharedCost, oldest first. It leaves
+// out those before the first SharedCost and the first activation.
+func (l *Loader) PooledBefore(ctx context.Context, end bill.Month) (months []bill.Month, _ error) {
+	if len(l.sharedCosts) == 0 {
+		return nil, nil
+	}
+	parties, err := l.clusterParties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	first := cmp.Or(parties.FirstMonth(), end)
+	for _, h := range l.sharedCosts {
+		first = min(first, bill.MonthOf(h[0].CreatedAt))
+	}
+	for month := max(first, l.closes.FirstOpen()); month < end; month = month.Next() {
+		if len(l.sharedCosts.In(month)) > 0 {
+			months = append(months, month)
+		}
+	}
+	return months, nil
+}
+
 // HasPlatform reports whether the cluster has ever had a SharedCost or a Subscription with cloud costs.
 func (l *Loader) HasPlatform() bool { return len(l.sharedCosts)+len(l.cloudPayers) > 0 }
 
@@ -45,7 +67,8 @@ type platformRequest struct {
 	// allCloud requests the cloud costs even if no Subscription or pool can take any.
 	allCloud bool
 
-	// charges are those of the whole cluster. If nil, they are read. proposed is added to them.
+	// With closing, charges are those of the whole cluster. Otherwise they are read. proposed is added to them.
+	closing  bool
 	charges  []store.ChargeSum
 	proposed []settlement.Line
 
@@ -59,9 +82,15 @@ func (l *Loader) loadPlatform(ctx context.Context, r platformRequest, v view) (p
 	if v.history == asClosed {
 		return r.recorded, nil
 	}
-	if l.closes.Closed(r.month) {
+	switch {
+	case !l.closes.Closed(r.month):
+		p.Shared, err = l.openPools(ctx, r, v)
+	case l.closes.Covering(r.month).Period != r.month: // A close has skipped it, so its pools have no recipients.
+		p.Shared, err = l.sharedCosts.Pools(r.month)
+	default:
 		p.Shared = slices.Clone(r.recorded.Shared)
-	} else if p.Shared, err = l.openPools(ctx, r, v); err != nil {
+	}
+	if err != nil {
 		return p, err
 	}
 	payers := l.cloudPayers
@@ -133,6 +162,7 @@ func (l *Loader) openPools(ctx context.Context, r platformRequest, v view) ([]po
 		if err != nil {
 			return nil, err
 		}
+		p.HasExamples = usage.HasExamples
 		if err := p.SetUsage(usage.Cost, bill.Period{From: usage.From, To: usage.Through}, r.month); err != nil {
 			return nil, err
 		}
@@ -140,13 +170,14 @@ func (l *Loader) openPools(ctx context.Context, r platformRequest, v view) ([]po
 	return l.sharedCosts.Weigh(pools, r.month, parties, settlement.Weights(lines)), nil
 }
 
-// weighingLines returns the cluster's charges and re-ratings of a month, as far as the pools need them.
+// weighingLines returns the cluster's charges and re-ratings of a month, as far as the pools need
+// them. An estimate also has the fees that have accrued.
 func (l *Loader) weighingLines(ctx context.Context, r platformRequest, v view, pools []pool.Pool) (_ []settlement.Line, err error) {
 	if !slices.ContainsFunc(pools, func(p pool.Pool) bool { return p.Split != pool.Evenly }) {
 		return nil, nil
 	}
 	charges := r.charges
-	if charges == nil {
+	if !r.closing {
 		divides := func(source meter.Name) bool {
 			return slices.ContainsFunc(pools, func(p pool.Pool) bool { return p.Meter == source })
 		}
@@ -163,7 +194,12 @@ func (l *Loader) weighingLines(ctx context.Context, r platformRequest, v view, p
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(store.Lines(charges, v.assumedCurrency), adjustments, r.proposed), nil
+	lines := slices.Concat(store.Lines(charges, v.assumedCurrency), adjustments, r.proposed)
+	if r.closing || !slices.ContainsFunc(pools, func(p pool.Pool) bool { return p.Split == pool.ByCost }) {
+		return lines, nil
+	}
+	fees, err := l.runningFees(ctx, r.month, charges)
+	return append(lines, fees...), err
 }
 
 // clusterParties is readParties without the Snapshot's scope.

@@ -22,6 +22,7 @@ type SharedCostRecord struct {
 
 	AppliesFrom string                       `json:"appliesFrom,omitempty"`
 	Selected    []contract.SelectedNamespace `json:"selected,omitempty"`
+	Invalid     string                       `json:"invalid,omitempty"`
 }
 
 // StoredSharedCost is [Stored] for a SharedCost without earlier versions, given the cluster's namespaces.
@@ -32,6 +33,11 @@ func StoredSharedCost(c *v1alpha1.SharedCost, namespaces []contract.Namespace, c
 // NewSharedCostRecord returns a record without selected namespaces.
 func NewSharedCostRecord(c *v1alpha1.SharedCost) SharedCostRecord {
 	return SharedCostRecord{SharedCostSpec: c.Spec, AppliesFrom: c.Annotations[v1alpha1.AnnotationAppliesFrom]}
+}
+
+// InvalidSharedCostRecord returns the record of an object that has had no valid spec.
+func InvalidSharedCostRecord(c *v1alpha1.SharedCost, invalid error) SharedCostRecord {
+	return SharedCostRecord{SharedCostSpec: v1alpha1.SharedCostSpec{Months: c.Spec.Months}, Invalid: invalid.Error()}
 }
 
 // ReadSharedCostRecord decodes a stored version.

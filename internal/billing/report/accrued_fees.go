@@ -9,8 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/provider-finops/provider-finops/apis/finops/v1alpha1"
-	"github.com/provider-finops/provider-finops/internal/billing/objects"
+	"github.com/provider-finops/provider-finops/internal/billing/month"
 	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
 	"github.com/provider-finops/provider-finops/internal/core/billing/accrual"
@@ -100,37 +99,6 @@ func (r *entryReader) readFeeSums(ctx context.Context, since time.Time) (map[str
 	return sums, nil
 }
 
-// An offeringRef names an Offering. An empty UID stands for the newest of that name.
-type offeringRef struct{ Namespace, Name, UID string }
-
-// An offeringFee is a valid fee. Its currency is empty if the PriceBook decides.
-type offeringFee struct {
-	terms    tick.Terms
-	currency string
-}
-
-// offeringFees returns the fee of each Offering's newest version, or nil if it has none.
-func offeringFees(ctx context.Context, s *store.Snapshot) (map[offeringRef]*offeringFee, error) {
-	type row struct {
-		Namespace, Name, UID, Currency string
-		Fee                            *v1alpha1.SubscriptionFee
-	}
-	fees := map[offeringRef]*offeringFee{}
-	err := postgres.Each(ctx, s.Tx, s.Query("the fees of the Offerings", sqlFile("offering_fees"), nil), func(o *row) error {
-		var fee *offeringFee
-		if o.Fee != nil {
-			// The charge run cannot charge an invalid fee either, and reports it.
-			if terms, err := objects.FeeTerms(o.Fee); err == nil {
-				fee = &offeringFee{terms, o.Currency}
-			}
-		}
-		fees[offeringRef{o.Namespace, o.Name, o.UID}] = fee
-		fees[offeringRef{o.Namespace, o.Name, ""}] = fee
-		return nil
-	})
-	return fees, err
-}
-
 // readFeeTerms returns the fees without their progress. It omits released Subscriptions without sums.
 func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums) (map[string]*subscriptionFee, error) {
 	type row struct {
@@ -141,7 +109,7 @@ func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums)
 		Released             bool
 		Namespace, Name, UID string // Of the Offering.
 	}
-	offerings, err := offeringFees(ctx, r.snapshot)
+	offerings, err := month.OfferingFees(ctx, r.snapshot)
 	if err != nil {
 		return nil, err
 	}
@@ -153,13 +121,13 @@ func (r *entryReader) readFeeTerms(ctx context.Context, sums map[string]feeSums)
 			return missingVersion(newest)
 		}
 		uid := r.versions[newest].UID
-		offered := offerings[offeringRef{s.Namespace, s.Name, s.UID}]
+		offered := offerings[month.OfferingRef{Name: s.Namespace + "/" + s.Name, UID: s.UID}]
 		if offered == nil || s.ActivatedAt.IsZero() || s.Released && sums[uid] == nil {
 			return nil
 		}
-		fee := accrual.Fee{Terms: offered.terms, Active: s.ActivePeriod, Released: s.Released, Currency: sums[uid].currency}
-		if offered.currency != "" {
-			fee.Currency = func(time.Time) string { return offered.currency }
+		fee := accrual.Fee{Terms: offered.Terms, Active: s.ActivePeriod, Released: s.Released, Currency: sums[uid].currency}
+		if offered.Currency != "" {
+			fee.Currency = func(time.Time) string { return offered.Currency }
 		}
 		for i, id := range s.IDs {
 			fee.Versions = append(fee.Versions, accrual.Version{Version: r.versions[id], From: s.ValidFrom[i]})

@@ -62,6 +62,9 @@ func (d *draft) check(ctx context.Context, snap *store.Snapshot, earlierOpen []b
 	if err := d.checkPooled(ctx, snap); err != nil {
 		return err
 	}
+	if err := d.checkUnsettledPools(ctx, snap); err != nil {
+		return err
+	}
 	d.checkAccounts()
 	d.checkCurrencies()
 	return nil

@@ -44,25 +44,38 @@ func (d *draft) checkExamplePrices(ctx context.Context, snap *store.Snapshot) er
 	return nil
 }
 
-// markExamples marks the statements that have charges of the month at example rates.
+// markExamples marks the statements that have charges of the month, or a share of its pooled usage,
+// at example rates.
 func (d *draft) markExamples(ctx context.Context, snap *store.Snapshot) error {
-	shown, err := snap.ShowsExamplePrices(ctx, d.Month.Period()) // It avoids a scan of later months.
-	if err != nil || !shown {
-		return err
-	}
-	found, err := snap.ExampleCharges(ctx, d.Month.Period())
+	uids, err := d.chargedAtExamples(ctx, snap)
 	if err != nil {
 		return err
 	}
-	uids := map[string]bool{}
-	for _, c := range found {
-		uids[c.UID] = true
+	pools := map[string]bool{}
+	for _, p := range d.billedPools() {
+		pools[p.Name] = p.HasExamples
 	}
 	for i := range d.statements {
 		s := &d.statements[i]
-		s.ExamplePrices = slices.ContainsFunc(s.Lines, func(l statement.Line) bool { return uids[l.UID] })
+		s.ExamplePrices = slices.ContainsFunc(s.Lines, func(l statement.Line) bool {
+			return uids[l.UID] || l.Kind == bill.KindShared && pools[l.TermID]
+		})
 	}
 	return nil
+}
+
+// chargedAtExamples returns the uids of the Subscriptions that have charges of the month at example rates.
+func (d *draft) chargedAtExamples(ctx context.Context, snap *store.Snapshot) (map[string]bool, error) {
+	uids := map[string]bool{}
+	shown, err := snap.ShowsExamplePrices(ctx, d.Month.Period()) // It avoids a scan of later months.
+	if err != nil || !shown {
+		return uids, err
+	}
+	found, err := snap.ExampleCharges(ctx, d.Month.Period())
+	for _, c := range found {
+		uids[c.UID] = true
+	}
+	return uids, err
 }
 
 func (d *draft) billedExamples(found []store.ExampleCharges) map[bill.Month]*exampleUsage {

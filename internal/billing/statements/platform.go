@@ -1,10 +1,12 @@
 package statements
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
 	"github.com/provider-finops/provider-finops/internal/billing/month"
+	"github.com/provider-finops/provider-finops/internal/billing/store"
 	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/cloudbill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
@@ -16,7 +18,7 @@ const (
 	// ReasonExchangeRateMissing is a blocker: a cloud's bill has a currency without a rate.
 	ReasonExchangeRateMissing = "ExchangeRateMissing"
 
-	// ReasonSharedCostNotRecovered is a warning: a pool has no recipient.
+	// ReasonSharedCostNotRecovered is a warning: a pool has no recipient, or no valid spec.
 	ReasonSharedCostNotRecovered = "SharedCostNotRecovered"
 
 	// ReasonCloudCostsContested is a warning: several Subscriptions could pay the cloud costs of a namespace.
@@ -54,6 +56,9 @@ func (d *draft) checkSettledPlatform(results []settlement.ContractResult) error 
 		if concerned == d.Month {
 			d.checkPools(record.Shared)
 			d.warnOfContested(record.Cloud)
+		} else if rest := record.CloudPool(); rest != nil && rest.Unrecovered() {
+			d.warnOfUnrecovered(rest.Name, fmt.Sprintf("The pool of %s is now %s. It is not billed, because that month was closed without recipients. Book it with adjust.",
+				concerned, describeSums(rest.Total)))
 		}
 	}
 	return nil
@@ -83,13 +88,48 @@ func (d *draft) checkPools(pools []pool.Pool) {
 	for i := range pools {
 		p := &pools[i]
 		if p.Unrecovered() {
-			d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonSharedCostNotRecovered, Subject: p.Name, Message: describeUnrecovered(p)})
+			d.warnOfUnrecovered(p.Name, describeUnrecovered(p))
 		}
 		if len(p.Currencies) > 1 && len(p.Total) > 0 {
 			d.blockf(ReasonMixedCurrencies, p.Name, "The SharedCost is divided by cost, but its recipients pay in %s, which would be added without conversion. "+
 				"Use another split, or recipients of one currency.", strings.Join(p.Currencies, " and "))
 		}
 	}
+}
+
+// checkUnsettledPools warns of the pools that no settlement has: those of the months that the close
+// skips, and the SharedCosts that have never had a valid spec.
+func (d *draft) checkUnsettledPools(ctx context.Context, snap *store.Snapshot) error {
+	if !d.loader.HasContracts() {
+		return nil
+	}
+	invalid, err := snap.InvalidSharedCosts(ctx, d.Month)
+	if err != nil {
+		return err
+	}
+	for i := range invalid {
+		d.warnOfUnrecovered(invalid[i].Name, "The SharedCost is not billed, because it has never had a valid spec: "+invalid[i].Invalid+". Correct it before the close.")
+	}
+	months, err := d.loader.PooledBefore(ctx, d.Month)
+	if err != nil {
+		return err
+	}
+	for _, earlier := range months {
+		platform, err := d.loader.Platform(ctx, earlier)
+		if err != nil {
+			return err
+		}
+		for i := range platform.Shared {
+			if p := &platform.Shared[i]; p.Unrecovered() {
+				d.warnOfUnrecovered(p.Name, "This close also covers "+earlier.String()+". "+describeUnrecovered(p))
+			}
+		}
+	}
+	return nil
+}
+
+func (d *draft) warnOfUnrecovered(name, message string) {
+	d.warnings = append(d.warnings, bill.Blocker{Reason: ReasonSharedCostNotRecovered, Subject: name, Message: message})
 }
 
 func describeUnrecovered(p *pool.Pool) string {

@@ -14,7 +14,8 @@ import (
 
 // PooledUsage is what the unbilled usage of some namespaces cost in a month, at the PriceBook's rates.
 type PooledUsage struct {
-	Cost bill.Sums
+	Cost        bill.Sums
+	HasExamples bool // Some of it has an example rate.
 
 	// From is the first hour that was counted, and Through the end of the last.
 	From, Through time.Time
@@ -63,7 +64,7 @@ func (s *Snapshot) PooledUsage(ctx context.Context, month bill.Month, namespaces
 		return PooledUsage{}, err
 	}
 	valuation, err := pool.Price(usage, books, layers)
-	return PooledUsage{Cost: valuation.Total, From: first, Through: last.Add(hour.Length)}, err
+	return PooledUsage{Cost: valuation.Total, HasExamples: len(valuation.Examples) > 0, From: first, Through: last.Add(hour.Length)}, err
 }
 
 // readPooled also returns the first and the last hour that was counted, or zero times.

@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/provider-finops/provider-finops/internal/clients/postgres"
+	"github.com/provider-finops/provider-finops/internal/core/billing/bill"
 	"github.com/provider-finops/provider-finops/internal/core/billing/contract"
 )
 
@@ -24,6 +26,26 @@ func (s *Snapshot) SharedCosts(ctx context.Context) (contract.SharedCosts, error
 		}
 	}
 	return contract.NewSharedCosts(versions), nil
+}
+
+// InvalidSharedCosts returns those that a month lacks because they have had no valid spec.
+func (s *Snapshot) InvalidSharedCosts(ctx context.Context, month bill.Month) (invalid []contract.SharedCost, _ error) {
+	rows, err := postgres.SharedCosts.Latest(ctx, s.Tx, s.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	newest := map[string]contract.SharedCost{}
+	for i := range rows {
+		if newest[rows[i].Name], err = SharedCostVersion(rows[i]); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(newest)) {
+		if c := newest[name]; c.Misses(month) {
+			invalid = append(invalid, c)
+		}
+	}
+	return invalid, nil
 }
 
 // SharedCostVersion decodes a version of a SharedCost.

@@ -1,6 +1,7 @@
 // Package sharedcost reconciles SharedCosts. The external resource is the record of the object's
 // name in the database, from which months are settled. An invalid spec is not recorded, so the
-// last valid one still applies. The charge run writes the pool to the status.
+// last valid one still applies; without one, the fault is recorded for the close to report. The
+// charge run writes the pool to the status.
 package sharedcost
 
 import (
@@ -46,8 +47,9 @@ func (c *connector) Connect(context.Context, *v1alpha1.SharedCost) (managed.Type
 type external struct {
 	*connector
 
-	newest postgres.ObjectVersion // Of the object's name, under any uid. Zero if there is none.
-	next   postgres.ClusterObject
+	newest   postgres.ObjectVersion   // Of the object's name, under any uid. Zero if there is none.
+	previous objects.SharedCostRecord // The content of newest.
+	next     postgres.ClusterObject
 }
 
 // Observe checks the object, updates its status and compares it with its record. It reports that
@@ -61,6 +63,11 @@ func (e *external) Observe(ctx context.Context, c *v1alpha1.SharedCost) (managed
 	if meta.WasDeleted(c) {
 		return managed.ExternalObservation{ResourceExists: e.isOpen()}, nil
 	}
+	if e.newest.UID != "" {
+		if e.previous, err = objects.ReadSharedCostRecord(e.newest.ClusterObject); err != nil {
+			return managed.ExternalObservation{}, err
+		}
+	}
 	namespaces, err := e.namespaces(ctx)
 	if err != nil {
 		return managed.ExternalObservation{}, err
@@ -70,33 +77,34 @@ func (e *external) Observe(ctx context.Context, c *v1alpha1.SharedCost) (managed
 	if err := e.report(ctx, c, invalid, namespaces); err != nil {
 		return managed.ExternalObservation{}, err
 	}
-	if e.mirror == nil || invalid != nil && !e.isOpen() {
+	if e.mirror == nil {
 		return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: true}, nil
 	}
-	changed, err := e.plan(c, invalid == nil, namespaces)
+	changed, err := e.plan(c, invalid, namespaces)
 	return managed.ExternalObservation{ResourceExists: true, ResourceUpToDate: !changed}, err
 }
 
 func (e *external) isOpen() bool { return e.newest.UID != "" && e.newest.DeletedAt.IsZero() }
 
+func (e *external) hasValidSpec() bool { return e.isOpen() && e.previous.Invalid == "" }
+
 // plan sets the next version, and reports whether it must be recorded. For an object that is not
-// valid, it has the recorded spec with the current namespaces.
-func (e *external) plan(c *v1alpha1.SharedCost, valid bool, namespaces []contract.Namespace) (changed bool, err error) {
-	var previous objects.SharedCostRecord
-	if e.newest.UID != "" {
-		if previous, err = objects.ReadSharedCostRecord(e.newest.ClusterObject); err != nil {
-			return false, err
-		}
+// valid, it has the recorded spec with the current namespaces, or else only the fault.
+func (e *external) plan(c *v1alpha1.SharedCost, invalid error, namespaces []contract.Namespace) (changed bool, err error) {
+	var next objects.SharedCostRecord
+	switch {
+	case invalid == nil:
+		next = objects.NewSharedCostRecord(c).Select(namespaces, e.previous.Selected, e.clock.Now())
+	case e.hasValidSpec():
+		next = e.previous.Select(namespaces, e.previous.Selected, e.clock.Now())
+	default:
+		next = objects.InvalidSharedCostRecord(c, invalid)
+		next.Selected = e.previous.Selected // The next valid spec keeps the deleted namespaces.
 	}
-	next := previous
-	if valid {
-		next = objects.NewSharedCostRecord(c)
-	}
-	next = next.Select(namespaces, previous.Selected, e.clock.Now())
 	if e.next, err = objects.Stored(c, next, e.clockOffset); err != nil {
 		return false, err
 	}
-	return !e.isOpen() || e.newest.UID != e.next.UID || !equalRecords(previous, next), nil
+	return !e.isOpen() || e.newest.UID != e.next.UID || !equalRecords(e.previous, next), nil
 }
 
 // equalRecords treats empty lists and maps as nil, because the JSON omits them.
@@ -104,7 +112,8 @@ func equalRecords(a, b objects.SharedCostRecord) bool {
 	sameEntry := func(x, y contract.SelectedNamespace) bool {
 		return x.Name == y.Name && x.UID == y.UID && x.DeletedAt.Equal(y.DeletedAt)
 	}
-	return a.AppliesFrom == b.AppliesFrom && equality.Semantic.DeepEqual(a.SharedCostSpec, b.SharedCostSpec) && slices.EqualFunc(a.Selected, b.Selected, sameEntry)
+	return a.AppliesFrom == b.AppliesFrom && a.Invalid == b.Invalid &&
+		equality.Semantic.DeepEqual(a.SharedCostSpec, b.SharedCostSpec) && slices.EqualFunc(a.Selected, b.Selected, sameEntry)
 }
 
 func (c *connector) namespaces(ctx context.Context) ([]contract.Namespace, error) {

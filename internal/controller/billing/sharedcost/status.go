@@ -46,7 +46,7 @@ func (e *external) report(ctx context.Context, c *v1alpha1.SharedCost, invalid e
 // readiness returns the Ready condition. A spec with an unknown meter is still recorded, because
 // the meter may be applied later or have been deleted with its charges still open.
 func (e *external) readiness(ctx context.Context, c *v1alpha1.SharedCost, invalid error) metav1.Condition {
-	if invalid != nil && e.isOpen() {
+	if invalid != nil && e.hasValidSpec() {
 		return v1alpha1.NotReady(v1alpha1.ReasonInvalidSpec, "the last valid spec still applies: "+invalid.Error())
 	}
 	if invalid != nil {

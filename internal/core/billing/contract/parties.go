@@ -133,5 +133,20 @@ func (ps *Parties) candidate(p *party, month bill.Month) Candidate {
 	return c
 }
 
+// A RunningParty is a Subscription that is activated and has not ended.
+type RunningParty struct {
+	Offering, OfferingUID string // As in a PartyVersion.
+	ActivatedAt           time.Time
+}
+
+// Running returns the Subscription with a uid, and false unless it is running.
+func (ps *Parties) Running(uid string) (RunningParty, bool) {
+	p := ps.byUID[uid]
+	if p == nil || p.activatedAt.IsZero() || !p.deactivatedAt.IsZero() || !p.deletedAt.IsZero() {
+		return RunningParty{}, false
+	}
+	return RunningParty{Offering: p.offering, OfferingUID: p.offeringUID, ActivatedAt: p.activatedAt}, true
+}
+
 // Len returns the number of Subscriptions.
 func (ps *Parties) Len() int { return len(ps.byUID) }

@@ -11,7 +11,7 @@ import (
 	"github.com/provider-finops/provider-finops/internal/core/billing/pool"
 )
 
-// A SharedCost is one recorded version of that kind: its spec, and the last two JSON fields.
+// A SharedCost is one recorded version of that kind: its spec, and the last three JSON fields.
 type SharedCost struct {
 	Months
 
@@ -36,6 +36,14 @@ type SharedCost struct {
 	// Selected is what Namespaces selected. The database has no labels of namespaces without
 	// Subscriptions.
 	Selected []SelectedNamespace `json:"selected,omitempty"`
+
+	// Invalid is the fault of an object that has had no valid spec. Such a version has only Months.
+	Invalid string `json:"invalid,omitempty"`
+}
+
+// Misses reports whether the version is invalid, and a valid one would be billed for a month.
+func (c *SharedCost) Misses(month bill.Month) bool {
+	return c.Invalid != "" && SharedCostHistory{*c}.In(month) != nil
 }
 
 // A SelectedNamespace is a namespace whose unbilled usage a SharedCost pools. One that was
@@ -59,9 +67,9 @@ func (c *SharedCost) content() pool.Content {
 // SharedCosts are the histories of a cluster, ordered by name.
 type SharedCosts []SharedCostHistory
 
-// NewSharedCosts groups versions that are oldest first.
+// NewSharedCosts groups versions that are oldest first, and leaves out the invalid ones.
 func NewSharedCosts(versions []SharedCost) (all SharedCosts) {
-	sorted := slices.Clone(versions)
+	sorted := slices.DeleteFunc(slices.Clone(versions), func(c SharedCost) bool { return c.Invalid != "" })
 	slices.SortStableFunc(sorted, func(a, b SharedCost) int { return cmp.Compare(a.Name, b.Name) })
 	for i := range sorted {
 		if i == 0 || sorted[i].Name != sorted[i-1].Name {

@@ -54,6 +54,8 @@ type Pool struct {
 	// Subscription in it, and the currencies that the weights of ByCost add up.
 	Candidates int      `json:"-"`
 	Currencies []string `json:"-"`
+
+	HasExamples bool `json:"-"` // In an open month, some of its usage has an example rate.
 }
 
 // A Recipient is a namespace that pays a share.
