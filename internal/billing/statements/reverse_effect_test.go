@@ -16,7 +16,7 @@ func (f fixture) reversalChange(id string) string {
 	return fmt.Sprint(result.StatementChange)
 }
 
-// A fee of 100 is re-rated to 300. Its account pays 10% more, and has a credit of 150 each month.
+// A fee of 50 is re-rated to 300. Its account pays 10% more, and has a credit of 150 each month.
 func TestAReversalSaysWhatTheStatementsChangeBy(t *testing.T) {
 	rerated := func(t *testing.T, closed bool) (_ fixture, id string) {
 		t.Helper()
@@ -25,9 +25,9 @@ func TestAReversalSaysWhatTheStatementsChangeBy(t *testing.T) {
 			"credits": [{"id": "free", "amount": "150", "currency": "EUR", "recurring": true}]`})
 		s := f.Subscription(subscription{
 			Namespace: "shop", Name: "app", NamespaceLabels: billingtest.Tenant("acme"), Offering: "catalogue/plan", ActivatedAt: at("2026-12"),
-			Pricing: fmt.Sprintf("{"+monthlyFee+"}", 100*unit),
+			Pricing: fmt.Sprintf("{"+monthlyFee+"}", 50*unit),
 		})
-		f.Charge(s, fee("2027-01", 100*unit))
+		f.Charge(s, fee("2027-01", 50*unit))
 		if closed {
 			f.want(f.totals("2027-01"), "= acme 0.00")
 		}
