@@ -146,7 +146,7 @@ func TestConformanceCLI(t *testing.T) {
 		"Collectors": {reason: "The collector examples are valid.", resources: filepath.Join(root, "examples", "collectors"), want: valid},
 		"Tenant": {
 			reason: "The Tenant and Composition are valid; function input schemas are unavailable.", resources: filepath.Join(root, "examples", "tenant"),
-			want: "3 missing schemas, 26 success cases, 0 failure cases",
+			want: "3 missing schemas, 27 success cases, 0 failure cases",
 		},
 		"Installation": {reason: "The installation manifests are valid.", resources: filepath.Join(root, "examples", "crossplane"), want: valid},
 		"Rendered":     {reason: "The composed resources are valid.", resources: composed(t, root, "audited.yaml"), want: valid},

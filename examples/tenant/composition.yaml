@@ -1,4 +1,4 @@
-# Composes a Tenant's Subscriptions. One step renders every plan and add-on, and
+# Composes a Tenant's Subscriptions and bucket. One step renders every plan and add-on, and
 # the next filters out those not ordered. Crossplane deletes filtered resources,
 # which permanently deactivates them.
 apiVersion: apiextensions.crossplane.io/v1
@@ -245,6 +245,30 @@ spec:
               - {type: PatchSet, patchSetName: below-business}
               - {fromFieldPath: spec.seats, toFieldPath: 'spec.quantities[0].value', transforms: [{type: convert, convert: {toType: string}}]}
               - {type: PatchSet, patchSetName: seats-status}
+          # The cloud copies the tag to its bill. The value is the Tenant's namespace and
+          # no field of its spec, so a team cannot name another payer.
+          - name: bucket
+            base:
+              apiVersion: s3.aws.m.upbound.io/v1beta1
+              kind: Bucket
+              spec:
+                forProvider: {region: eu-central-1}
+            patches:
+              - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: metadata.namespace, toFieldPath: spec.forProvider.tags.namespace}
+          # Pays the rows with that tag. Like the bucket, it outlasts a change of plan, so it has no parent.
+          - name: cloud
+            base:
+              apiVersion: finops.stakater.com/v1alpha1
+              kind: Subscription
+              spec:
+                offeringRef: {name: cloud-resources, namespace: catalogue}
+            patches:
+              - {type: PatchSet, patchSetName: team}
+              - {fromFieldPath: metadata.name, toFieldPath: metadata.name, transforms: [{type: string, string: {type: Format, fmt: '%s-cloud'}}]}
+              - {fromFieldPath: metadata.namespace, toFieldPath: 'spec.usageSources[0].namespace'}
+              - {type: ToCompositeFieldPath, fromFieldPath: metadata.name, toFieldPath: status.cloud.subscription}
+              - {type: ToCompositeFieldPath, fromFieldPath: status.conditions, toFieldPath: status.cloud.conditions}
     # Every resource above needs a filter, or it is composed for all Tenants. The
     # has() guards allow rendering without the XRD's defaults.
     - step: what-is-ordered
@@ -286,6 +310,10 @@ spec:
             expression: observed.composite.resource.spec.plan == "standard" && has(observed.composite.resource.spec.seats)
           - name: business-seats
             expression: observed.composite.resource.spec.plan == "business" && has(observed.composite.resource.spec.seats)
+          - name: bucket
+            expression: has(observed.composite.resource.spec.bucket) && observed.composite.resource.spec.bucket == true
+          - name: cloud
+            expression: has(observed.composite.resource.spec.bucket) && observed.composite.resource.spec.bucket == true
     - step: readiness
       functionRef:
         name: function-auto-ready

@@ -46,7 +46,7 @@ spec:
                   pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'
                 plan:
                   type: string
-                  description: The platform plan. Changing it replaces all Subscriptions, including those of add-ons.
+                  description: The platform plan. Changing it replaces its Subscription and those of add-ons and seats.
                   enum: [standard, business]
                 proration:
                   type: string
@@ -57,6 +57,9 @@ spec:
                   description: The number of user seats, billed by the second. It needs seats/catalogue.yaml. Removing the field deletes their Subscription.
                   minimum: 0
                   maximum: 100000
+                bucket:
+                  type: boolean
+                  description: An S3 bucket, billed from the cloud's bill. It needs cloud/catalogue.yaml and provider-aws-s3. Setting it to false or removing it deletes the bucket.
                 addOns:
                   type: object
                   description: Optional add-ons. Setting one to true creates a Subscription; setting it to false or removing it deletes the Subscription.
@@ -110,6 +113,7 @@ spec:
                           lastTransitionTime: {type: string, format: date-time}
                           observedGeneration: {type: integer, format: int64}
                 seats: {type: object, description: 'The Subscription to the seats.', properties: *subscription}
+                cloud: {type: object, description: 'The name and conditions of the Subscription that pays for the bucket.', properties: *subscription}
                 addOns:
                   type: object
                   description: The Subscriptions to the add-ons.

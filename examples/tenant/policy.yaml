@@ -46,6 +46,10 @@ spec:
     - expression: variables.platform || variables.after.spec.?seats.orValue(0) >= variables.before.?spec.?seats.orValue(0)
       reason: Forbidden
       message: "spec.seats can only be raised; ask the platform team to lower it"
+    # A bucket that is not empty outlasts its deletion, and no Subscription would pay for it.
+    - expression: variables.platform || variables.after.spec.?bucket.orValue(false) || !variables.before.?spec.?bucket.orValue(false)
+      reason: Forbidden
+      message: "spec.bucket cannot be disabled; ask the platform team to delete the bucket"
     - expression: variables.platform || variables.after.spec.?proration == variables.before.?spec.?proration
       reason: Forbidden
       message: "spec.proration is a billing term; ask the platform team to set or remove it"

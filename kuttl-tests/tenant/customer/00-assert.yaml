@@ -22,3 +22,10 @@ commands:
       rejected Forbidden kubectl --as=design get billingaccounts.finops.stakater.com acme
       rejected 'together with a change of plan' kubectl patch $TENANTS acme -n shop --type=merge -p 'spec: {proration: Exact}' --dry-run=server
       assert_equal selector '{"matchLabels":{"stakater.com/tenant":"acme"}}' "$(kubectl get billingaccounts.finops.stakater.com acme -o 'jsonpath={.spec.namespaceSelector}')"
+      use_namespace shop
+      ready acme-cloud
+      tenant_ready acme
+      assert_condition acme cloud Active=True/ActivationSucceeded
+      assert_equal Buckets 'shop {"namespace":"shop"}' "$(bucket '{.metadata.namespace} {.spec.forProvider.tags}')"
+      rejected 'spec.bucket cannot be disabled' kubectl --as=storefront -n shop patch $TENANTS acme --type=merge -p 'spec: {bucket: null}' --dry-run=server
+      team $TENANTS 'spec: {bucket: true}'

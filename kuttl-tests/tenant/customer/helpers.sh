@@ -11,3 +11,6 @@ second() { echo $(($(date -ud "$(subscription "globex-$1" "{.status.$2}")" +%s) 
 
 # decimal MICROS prints an amount as an account's status does.
 decimal() { printf '%d.%06d' $(($1 / 1000000)) $(($1 % 1000000)); }
+
+# bucket JSONPATH prints a field of all Buckets.
+bucket() { kubectl get buckets.s3.aws.m.upbound.io -A -o "jsonpath={range .items[*]}$1{end}"; }
