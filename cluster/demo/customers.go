@@ -51,10 +51,17 @@ const (
 // unbilled has workloads that no Subscription selects.
 var unbilled = plan{Namespace: "sandbox", workloads: []workload{service("prototype", 1.5), database("scratch", 0.5, 200)}}
 
+// pooled has the workloads that a SharedCost divides.
+var pooled = plan{Namespace: "observability", workloads: []workload{database("prometheus", 3, 500), service("log-shipper", 1)}}
+
 var customers = []customer{
 	{
 		Name: "atlas", Company: "Atlas Example Logistics Ltd", Address: "12 Sample Quay, Bristol BS1 0XX, United Kingdom", Reference: "PO-20931",
-		Contract: []string{`discounts: [{id: framework, percent: "12"}]`, `budget: {amount: "2400.00", currency: EUR, thresholds: [50, 80, 100]}`},
+		Contract: []string{
+			`discounts: [{id: framework, percent: "12"}]`,
+			`surcharges: [{id: on-call, displayName: On-call service, percent: "5", minimum: "50.00", from: YYYY-01}]`,
+			`budget: {amount: "2400.00", currency: EUR, thresholds: [50, 80, 100]}`,
+		},
 		Plans: []plan{
 			{Namespace: "atlas", Offering: business, workloads: []workload{service("tracking", 12), database("shipments", 5, 800), nightly("route-planner", 24)}},
 			{Namespace: "atlas", Offering: support, Parent: business},

@@ -33,7 +33,14 @@ The web page: {{.}}
 // beginNextMonth charges the first weeks after the closed month, and serves the reports.
 func (d *demo) beginNextMonth(ctx context.Context) error {
 	hour := d.month.Add(lastHour)
-	if err := d.collectAndCharge(ctx, hour); err != nil {
+	if err := d.Product.StartHour(ctx, hour); err != nil {
+		return err
+	}
+	// Before the charge run, which writes the accounts' totals to their status.
+	if err := d.importCloudBill(ctx, d.nextMonth(), hour); err != nil {
+		return err
+	}
+	if err := d.runCollectors(ctx, hour); err != nil {
 		return err
 	}
 	// No month is due, but doctor would report the CostJob as overdue.
@@ -78,7 +85,12 @@ func (d *demo) keepRunning(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot find the harness executable: %w", err)
 	}
-	variables := []string{"OPENCOST=" + d.Testbed.OpenCost, "MONTH=" + d.month.Format("2006-01")}
+	// A user who closes the next month needs all of its bill.
+	nextBill, err := d.writeCloudBill(d.nextMonth(), d.nextMonth().AddDate(0, 1, 0))
+	if err != nil {
+		return err
+	}
+	variables := []string{"OPENCOST=" + d.Testbed.OpenCost, "MONTH=" + d.month.Format("2006-01"), "CLOUD_BILL=" + nextBill}
 	if err := d.PublishAt(d.dir, d.Testbed.Kubeconfig, d.Psql.DSN, server.URL, variables...); err != nil {
 		return err
 	}

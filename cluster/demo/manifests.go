@@ -15,17 +15,17 @@ import (
 //go:embed manifests
 var manifests embed.FS
 
-// render returns a file of manifests with the dates of a demo that bills the given month.
-func render(name string, month time.Time) ([]byte, error) {
+// render returns a file of manifests with the dates of the billed month.
+func (d *demo) render(name string) ([]byte, error) {
 	t, err := template.New(name).Funcs(template.FuncMap{
-		"year": func(text string) string { return strings.ReplaceAll(text, "YYYY", month.Format("2006")) },
-		"day":  func(n int) string { return month.AddDate(0, 0, n).Format(time.RFC3339) },
+		"year": func(text string) string { return strings.ReplaceAll(text, "YYYY", d.month.Format("2006")) },
+		"day":  func(n int) string { return d.month.AddDate(0, 0, n).Format(time.RFC3339) },
 	}).ParseFS(manifests, "manifests/"+name)
 	if err != nil {
 		return nil, fmt.Errorf("cannot render %s: %w", name, err)
 	}
 	var text bytes.Buffer
-	if err := t.Execute(&text, struct{ Tenants []customer }{customers}); err != nil {
+	if err := t.Execute(&text, map[string]any{"Tenants": customers, "CloudBill": d.hasCloudBill()}); err != nil {
 		return nil, fmt.Errorf("cannot render %s: %w", name, err)
 	}
 	return text.Bytes(), nil
@@ -33,7 +33,7 @@ func render(name string, month time.Time) ([]byte, error) {
 
 // apply writes a file of manifests to the state directory and applies it.
 func (d *demo) apply(ctx context.Context, name string) error {
-	text, err := render(name, d.month)
+	text, err := d.render(name)
 	if err != nil {
 		return err
 	}

@@ -18,12 +18,12 @@ func (d *demo) signUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, file := range []string{"offerings.yaml", "tenants.yaml"} {
+	for _, file := range []string{"offerings.yaml", "tenants.yaml", "shared-costs.yaml"} {
 		if err := d.apply(ctx, file); err != nil {
 			return err
 		}
 	}
-	if err := d.waitForAll(ctx, "billingaccounts", "ValidationSucceeded"); err != nil {
+	if err := d.waitForAll(ctx, "billingaccounts,sharedcosts", "ValidationSucceeded"); err != nil {
 		return err
 	}
 	if err := d.waitForAll(ctx, subscriptionKind, "the start date is"); err != nil {
@@ -34,7 +34,7 @@ func (d *demo) signUp(ctx context.Context) error {
 	if err := d.collectAndCharge(ctx, d.month); err != nil {
 		return err
 	}
-	d.summarizef("%d fictional companies have Subscriptions, discounts, minimums, prepaid credit and budgets.", len(customers))
+	d.summarizef("%d fictional companies have Subscriptions, contract terms and budgets, and share the platform's costs.", len(customers))
 	return d.Product.MoveTo(ctx, d.first.Add(activation))
 }
 

@@ -81,7 +81,7 @@ func containers(since time.Duration) []replay.Container {
 	}
 	days := int(since / day)
 	hour := int(since % day / time.Hour)
-	running := unbilled.containers(days, hour)
+	running := append(unbilled.containers(days, hour), pooled.containers(days, hour)...)
 	for _, c := range customers {
 		for _, p := range c.Plans {
 			running = append(running, p.containers(days, hour)...)

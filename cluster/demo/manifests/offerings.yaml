@@ -23,13 +23,16 @@ spec:
       - {name: pvGbHour}
       - {name: networkGb}
 ---
-# Core hours beyond 5,000 a month cost 20% less.
+# Core hours beyond 5,000 a month cost 20% less. Cloud resources cost 10% more than in the cloud.
 apiVersion: finops.stakater.com/v1alpha1
 kind: Offering
 metadata: {name: business, namespace: catalogue}
 spec:
   pricing:
     subscriptionFee: {tickAlignment: MonthBoundary, period: "1", priceMicros: 249000000, proration: Exact}
+{{- if .CloudBill}}
+    cloudCosts: {factorMilli: 1100}
+{{- end}}
     resourcePricing:
       - name: cpuHour
         basis: Max
