@@ -42,6 +42,8 @@ type Step struct {
 	Amount   bill.Micros `json:"amountMicros"`
 	Subtotal bill.Micros `json:"subtotalMicros"` // Including this step.
 
+	DisplayName string `json:"displayName,omitempty"` // Of a surcharge or a SharedCost.
+
 	// A discount or a surcharge is Percent of Base, and a surcharge at least Minimum. A shortfall
 	// raises the subtotal to Minimum.
 	Percent string       `json:"percent,omitempty"`
@@ -130,6 +132,9 @@ func (all steps) addLines(settled month.Breakdown) error {
 		if err := addAmount(&all.get(key).Amount, l); err != nil {
 			return err
 		}
+		if l.Kind == bill.KindShared {
+			all.get(key).DisplayName = settled.Record.DisplayName(l.TermID)
+		}
 		if d := settled.Account.Discount(settled.Record.Item(l.UID, l.Meter)); d != nil && l.Kind.Step() < bill.KindDiscount.Step() {
 			step := all.get(stepKey{kind: bill.KindDiscount, termID: d.ID, currency: l.Currency})
 			step.Percent = d.Percent.String()
@@ -160,6 +165,7 @@ func (all steps) addSurcharges(settled month.Breakdown) error {
 }
 
 func (s *Step) describeSurcharge(term *contract.Surcharge, covered []settlement.Line) error {
+	s.DisplayName = term.DisplayName
 	s.Percent = term.Percent.String()
 	s.Base = new(bill.Micros)
 	for _, l := range covered {

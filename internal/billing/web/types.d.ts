@@ -259,6 +259,7 @@ interface Step {
   meter?: string;
   class?: string;
   termId?: string;
+  displayName?: string;
   currency: string;
   amountMicros: string;
   subtotalMicros: string;

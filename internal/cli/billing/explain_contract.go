@@ -44,7 +44,7 @@ func writeAccount(w io.Writer, a explain.Account) {
 	t := newTable("STEP", "AMOUNT", "SUBTOTAL", "RULE")
 	for i := range a.Steps {
 		s := &a.Steps[i]
-		t.row(strings.TrimSpace(fmt.Sprint(s.Kind, " ", cmp.Or(s.TermID, s.Source()))), unrounded(&s.Amount, &s.Currency), unrounded(&s.Subtotal, &s.Currency), ruleOf(s))
+		t.row(strings.TrimSpace(fmt.Sprint(s.Kind, " ", cmp.Or(s.DisplayName, s.TermID, s.Source()))), unrounded(&s.Amount, &s.Currency), unrounded(&s.Subtotal, &s.Currency), ruleOf(s))
 	}
 	t.row("TOTAL", "", unroundedSums(a.Total), "")
 	t.write(w)
