@@ -65,7 +65,7 @@ func TestPage(t *testing.T) {
 	node := command(t, "node", "--test-reporter=spec", "page.test.js")
 	node.Env = append(os.Environ(), "CHROMIUM="+chromium, "PLUGIN="+plugin, "MARKUP="+markup, "SCREENSHOTS="+os.Getenv("SCREENSHOTS"),
 		"TENANTS_DSN="+load(t, "tenants.sql").DSN, "LARGE_DSN="+load(t, "large.sql").DSN, "UNUSUAL_DSN="+unusual(t).DSN, "CUSTOM_DSN="+custom(t).DSN,
-		"CLOUD_MARGIN_DSN="+cloudMargin(t).DSN,
+		"CLOUD_MARGIN_DSN="+cloudMargin(t).DSN, "PLATFORM_DSN="+platform(t).DSN,
 		"ACCOUNTS_DSN="+accounts.DSN)
 	run(t, node)
 }
@@ -78,6 +78,22 @@ func cloudMargin(t *testing.T) *billingtest.DB {
 	db.CloudBill("2027-01", "", billingtest.CloudCost{Day: "2027-01-03", Namespace: "shop", Service: "RDS", Amount: "100"},
 		billingtest.CloudCost{Day: "2027-01-03", Service: "Support", Amount: "10"},
 		billingtest.CloudCost{Day: "2027-01-03", Service: "EC2", Amount: "25", Excluded: true})
+	return db
+}
+
+// platform has cloud costs, a surcharge, and a pool of 200 for two namespaces whose charges are 30 and 10.
+func platform(t *testing.T) *billingtest.DB {
+	t.Helper()
+	db := billingtest.New(t)
+	hour := billingtest.At("2027-01-10")
+	db.Account(billingtest.Account{Name: "shop", Terms: `"surcharges": [{"id": "on-call", "displayName": "On-call service", "percent": "10"}]`})
+	shop := db.Subscription(billingtest.Subscription{
+		Namespace: "shop", Name: "plan", NamespaceLabels: billingtest.Tenant("shop"), Source: "shop", Pricing: `{"cloudCosts": {"factorMilli": 1100}}`,
+	})
+	db.Charge(shop, billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 30e6})
+	db.Charge(db.Subscription(billingtest.Subscription{Namespace: "blog", Name: "plan"}), billingtest.Charge{Hour: hour, Meter: "cpuHour", Micros: 10e6})
+	db.SharedCost(billingtest.SharedCost{Name: "staff", Spec: fmt.Sprintf(`"displayName": %q, "amount": "200", "currency": "EUR", "split": "Cost"`, markup)})
+	db.CloudBill("2027-01", "", billingtest.CloudCost{Day: "2027-01-03", Namespace: "shop", Service: markup, Amount: "100"})
 	return db
 }
 

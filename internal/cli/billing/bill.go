@@ -325,5 +325,8 @@ func estimated(s report.Summary) string {
 	if s.PlatformPending {
 		parts = append(parts, "cloud or shared costs")
 	}
+	if last := len(parts) - 1; last > 1 {
+		return strings.Join(parts[:last], ", ") + " and " + parts[last]
+	}
 	return strings.Join(parts, " and ")
 }

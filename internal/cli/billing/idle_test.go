@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/provider-finops/provider-finops/internal/billing/report"
 	"github.com/provider-finops/provider-finops/internal/testkit/billingtest"
 )
 
@@ -50,4 +51,11 @@ func TestIdleSharesInEveryReport(t *testing.T) {
 		}
 	}
 	runPlugin(t, db.DSN, strings.Fields("adjust --id idle:2027-02 --reason x --reverse idle:2027-01")...).wantCode(t, 2)
+}
+
+func TestEstimatedListsEachPart(t *testing.T) {
+	got := estimated(report.Summary{IdlePending: true, ContractsPending: true, PlatformPending: true})
+	if want := "idle shares, contract terms and cloud or shared costs"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

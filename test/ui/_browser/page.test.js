@@ -228,6 +228,41 @@ test("the margin has the cloud's bill", async (t) => {
   assert.match(await page.innerText('main'), /10\.00\s*EUR of it is not billed[^]*25\.00\s*EUR for the cluster itself/);
 });
 
+test("a Subscription's page has its cloud costs and shared costs", async (t) => {
+  const plugin = new Plugin(variable('PLATFORM_DSN'));
+  const { url } = await plugin.serve();
+  const page = await open(t, `${url}#view=explain&period=2027-01&subscription=shop/plan`);
+  const card = (/** @type {string} */ title) => `.card:has(h2:text-is("${title}"))`;
+  const [cloud, shared] = [card('Cloud resources'), card('Shared costs')];
+  assert.deepEqual(await read(page, `${cloud} tbody tr`), [[markup, 'shop', '100.00 EUR', '110.00 EUR']]);
+  assert.deepEqual(await read(page, `${shared} tbody tr`), [[markup, '200.00 EUR', '150.00 EUR']]);
+  assert.match(await page.innerText(shared), /An estimate[^]*75% of 200\.00 EUR, by cost/);
+  assert.equal((await tiles(page))['On the bill'], '290.00 EUR');
+  assert.match(await page.innerText('main'), /The bill includes the estimates below/);
+
+  // These kinds stand in for a meter in a breakdown, but an explanation cannot be limited to them.
+  assert.doesNotMatch(await page.innerText('#select-meter'), /Cloud|Shared/);
+  await show(page, 'view=groups&period=2027-01&by=subscription&where.meter=(cloud)');
+  await follow(page, 'tbody a');
+  assert.equal(await page.locator(cloud).count(), 1);
+
+  await show(page, 'view=explain&period=2027-01&subscription=blog/plan');
+  assert.equal(await page.locator(cloud).count(), 0);
+
+  // A reader of one namespace gets neither the cost before the markup nor the pool.
+  const scoped = await plugin.serve('-n', 'shop');
+  const own = await open(t, `${scoped.url}#view=explain&period=2027-01&subscription=shop/plan`);
+  assert.deepEqual(await read(own, `${cloud} tbody tr, ${shared} tbody tr`), [[markup, 'shop', '110.00 EUR'], [markup, '150.00 EUR']]);
+
+  await plugin.bytes('close --period 2027-01 --allow ChargesNotFinal,HoursMissing --issuer Platform');
+  const names = [`Cloud resources: ${markup}`, `Shared cost: ${markup}`];
+  const closed = await open(t, `${url}#view=explain&period=2027-01&subscription=shop/plan`);
+  assert.deepEqual((await read(closed, `${card('Adjustments billed in January 2027')} tbody tr`)).map(([name]) => name).filter((name) => name.includes(markup)), names);
+  await show(closed, 'view=settlement&period=2027-01&account=shop');
+  assert.deepEqual((await read(closed, 'tbody tr')).map(([name]) => name), ['Charges, CPU', 'Surcharge: On-call service', ...names]);
+  assert.equal((await plugin.table('explain --account shop 2027-01'))[1][0], 'surcharge On-call service');
+});
+
 test('workloads and margins equal those of the plugin', async (t) => {
   const page = await open(t, `${unusualUI}#view=workloads&period=2027-01&ns=acme`, /status of 403/);
   const workloads = await unusual.table('bill -n acme --period 2027-01 --by workload');

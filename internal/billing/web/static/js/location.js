@@ -1,7 +1,7 @@
 // The page's state is the URL fragment, such as #view=groups&period=2027-01&by=meter&where.tenant=acme.
 
 import { context } from './api.js';
-import { accountOf, sourceOf } from './names.js';
+import { accountOf, isMeter, sourceOf } from './names.js';
 import { MONTH, clipped, daysOf, isRange } from './periods.js';
 
 const WHERE = 'where.';
@@ -82,5 +82,5 @@ export function explanationLink({ day, month, ...keys }, within, scope) {
   if (!keys.subscription) return link('groups', { period, by: 'subscription', ...scope, ...where(keys) });
   // An explanation covers at most a month.
   if (isRange(period)) return link('groups', { period, by: 'day', ...scope, subtree: keys.subscription, ...where(keys) });
-  return link('explain', { period, subscription: keys.subscription, meter: sourceOf(keys) || undefined, basis: scope?.basis });
+  return link('explain', { period, subscription: keys.subscription, meter: isMeter(sourceOf(keys)) ? sourceOf(keys) : undefined, basis: scope?.basis });
 }

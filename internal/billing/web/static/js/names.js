@@ -26,8 +26,12 @@ export const meterOf = (source) => source.split('/', 1)[0];
 /** Reports whether a kind of line follows from a contract. @param {string} kind */
 export const isContractual = (kind) => KINDS.get(kind)?.contractual ?? false;
 
-/** Returns text such as "Discount contract". @param {{kind: string, termId?: string}} line */
-export const termName = ({ kind, termId }) => [KINDS.get(kind)?.name ?? capitalized(kind), termId].filter(Boolean).join(' ');
+/** Returns text such as "Discount contract" or "Shared cost: Platform team". @param {{kind: string, termId?: string, displayName?: string}} line */
+export const termName = ({ kind, termId, displayName }) =>
+  [KINDS.get(kind)?.name ?? capitalized(kind), displayName ?? termId].filter(Boolean).join(displayName || kind === 'cloud' ? ': ' : ' ');
+
+/** Reports whether a value of the key meter is one, and not a kind of line such as "(cloud)". @param {string} source */
+export const isMeter = (source) => source !== '' && !source.startsWith('(');
 
 /** Returns the value that a key has for an amount of an account as a whole. @param {string} account */
 export const accountLabel = (account) => `(account ${account})`;

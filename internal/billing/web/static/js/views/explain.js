@@ -7,7 +7,7 @@ import { fill, h } from '../dom.js';
 import { figure, provisionalNote, tile, tiles } from '../figures.js';
 import { amended, link, month, param, period } from '../location.js';
 import { currencies, minus, parse, sum } from '../money.js';
-import { BUILT_IN, capitalized, meterName, meterOf, sourceOf } from '../names.js';
+import { BUILT_IN, capitalized, isMeter, meterName, meterOf, sourceOf, termName } from '../names.js';
 import { DAY, HOUR, MONTH, isRange, periodName, startsMonth } from '../periods.js';
 import { table } from '../table.js';
 import { ACCRUAL, card, cardTitle, deferred, empty, facts, notice, select } from '../widgets.js';
@@ -27,7 +27,7 @@ export function explainView() {
   const picker = h('div');
   /** Offers the custom meters and classes of the Subscription. @param {string[]} sources */
   function offer(sources) {
-    const all = new Set([...BUILT_IN, ...[...sources, meter].filter(Boolean).flatMap((source) => [meterOf(source), source]).sort()]);
+    const all = new Set([...BUILT_IN, ...[...sources, meter].filter(isMeter).flatMap((source) => [meterOf(source), source]).sort()]);
     fill(picker, select('Meter', 'meter', meter, [['', 'All'], ...[...all].map((source) => [source, meterName(source)])]));
   }
   offer([]);
@@ -96,8 +96,10 @@ function notices(report) {
   return h('details', { class: 'notice' }, h('summary', {}, `${all.length} warnings about missing usage`), all.map((text) => h('p', {}, text)));
 }
 
-/** Rewords the descriptions that name a kind or a meter by its identifier. @param {string} description */
-const reasonOf = (description) => capitalized(description
+/** Rewords the descriptions that name a kind or a meter by its identifier. @param {string} description @param {SharedCost[]} [shares] */
+const reasonOf = (description, shares = []) => capitalized(description
+  .replace(/^cloud: Cloud costs of (.*)$/, (_, termId) => termName({ kind: 'cloud', termId }))
+  .replace(/^shared: Share of (\S+)$/, (_, termId) => termName({ kind: 'shared', termId, displayName: shares.find((s) => s.name === termId)?.displayName }))
   .replace(/^idle: Share of idle (\S+) capacity$/, (_, meter) => `Share of idle ${meterName(meter)} capacity`)
   .replace(/^rerate:/, 'Price correction:'));
 
@@ -106,12 +108,13 @@ const adjustments = (report, month) =>
   card(cardTitle(`Adjustments billed in ${periodName(month)}`), deferred(async () => {
     const text = await getExportText({ period: month, namespace: report.namespace, granularity: 'month' });
     const rows = parseCSV(text).filter((r) => r.ResourceId === report.uid && r.ChargeFrequency === 'One-Time' && r.ChargeDescription !== 'rounding');
+    if (!rows.length && (report.termsEstimated || report.platformEstimated)) return h('p', { class: 'muted' }, 'None is booked yet. The bill includes the estimates below.');
     if (!rows.length) return h('p', { class: 'muted' }, 'None. If the charges differ from the bill, they have just been updated: refresh the page.');
     return table({
       rows,
       plain: true,
       columns: [
-        { title: 'Reason', cell: (r) => reasonOf(r.ChargeDescription) },
+        { title: 'Reason', cell: (r) => reasonOf(r.ChargeDescription, report.sharedCosts) },
         { title: 'Concerns', kind: 'wide', cell: (r) => periodName(r.ChargePeriodStart.slice(0, MONTH)) },
         { title: 'Amount', kind: 'number', cell: (r) => figure({ [r.BillingCurrency]: String(parse(r.BilledCost)) }, undefined, { signed: true }) },
       ],

@@ -102,7 +102,7 @@ async function margins(period, key, accrued) {
         ],
       }),
       h('p', { class: 'muted' }, 'The margin is the revenue, less the cost of workloads and of idle capacity. Costs are those that OpenCost reports. ',
-        total.cloud && "It also subtracts the cloud's bill. ", accrued && ACCRUAL),
+        total.cloud && "The cloud's bill is subtracted too. ", accrued && ACCRUAL),
       (report.clusterBills ?? []).map(clusterBill)),
   ];
 }

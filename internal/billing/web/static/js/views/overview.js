@@ -145,7 +145,8 @@ async function rangeTiles(bill, period) {
 }
 
 /** @param {Bill} bill */
-const estimates = (bill) => [bill.idlePending && 'shares of idle capacity', bill.contractsPending && 'contract terms', bill.platformPending && 'cloud or shared costs'].filter(Boolean).join(' and ');
+const estimates = (bill) => new Intl.ListFormat('en-GB').format(
+  [bill.idlePending && 'shares of idle capacity', bill.contractsPending && 'contract terms', bill.platformPending && 'cloud or shared costs'].flatMap((part) => part || []));
 
 /** Compares in words. @param {Sums} after @param {Sums} before @param {string} name */
 function relative(after, before, name) {
@@ -177,6 +178,7 @@ async function dailyChart(get, period, key) {
     stackedChart(points, period, key, (time, value) =>
       link('groups', { period: clipped(time, period), ...basis(accruesDays(period)), ...(value === undefined ? { by: key } : { by: 'subscription', ...where({ [key]: value }) }) })),
     !accruesDays(period) && h('p', { class: 'muted' }, 'Each fee counts on the day that it is due, and a monthly minimum in full. ',
+      bill.platformPending && 'Cloud and shared costs count on the first day. ',
       h('a', { href: link('groups', { by: unitOf(period), ...basis(true) }) }, 'Spread them over the days')),
     accruesDays(period) && h('p', { class: 'muted' }, ACCRUAL,
       currencies(difference).length > 0 &&

@@ -13,7 +13,7 @@ const BASES = { Cost: 'cost', Even: 'active hours' };
 function division(d, currency) {
   const percent = (100 * Number(d.weight) / Number(d.totalWeight)).toLocaleString('en', { maximumFractionDigits: 2 });
   const whose = d.subscriptions > 1 ? `, for the namespace’s ${d.subscriptions} Subscriptions together` : '';
-  return h('span', {}, `${percent}% of `, figure({ [currency]: d.poolMicros }), `, by ${BASES[d.split] ?? meterName(d.meter ?? '')}${whose}`);
+  return h('p', {}, `${percent}% of `, figure({ [currency]: d.poolMicros }), `, by ${BASES[d.split] ?? meterName(d.meter ?? '')}${whose}`);
 }
 
 /** @param {boolean} estimated */
@@ -30,7 +30,7 @@ export const cloudCosts = (costs, estimated) =>
       columns: [
         { title: 'Service', cell: (c) => c.service },
         { title: 'Namespace', kind: 'wide', cell: (c) => c.namespace },
-        costs.some((c) => c.costMicros) && { title: 'Cost', kind: 'number wide', cell: (c) => figure({ [c.currency]: c.costMicros ?? '0' }) },
+        costs.some((c) => c.costMicros) && { title: 'Before markup', kind: 'number wide', cell: (c) => figure({ [c.currency]: c.costMicros ?? '0' }) },
         { title: 'Amount', kind: 'number', cell: (c) => figure({ [c.currency]: c.amountMicros }) },
       ],
     }));
