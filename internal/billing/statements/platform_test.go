@@ -157,7 +157,8 @@ func TestAMonthHasTheSharedCostOfItsEnd(t *testing.T) {
 			func(f fixture, c sharedCost) {
 				f.SharedCost(sharedCost{UID: c.UID, Name: c.Name, Spec: edited, At: after})
 			},
-			[]string{"a Shared cost: team 10.000000"}, []string{"TermsChanged team"},
+			[]string{"a Shared cost: team 10.000000"},
+			[]string{"TermsChanged team"},
 		},
 		"a later edit that names it": {
 			func(f fixture, c sharedCost) {
@@ -172,7 +173,8 @@ func TestAMonthHasTheSharedCostOfItsEnd(t *testing.T) {
 			func(f fixture, c sharedCost) {
 				f.SharedCost(sharedCost{Name: c.Name, Spec: original, At: at("2027-01-15")})
 			},
-			[]string{"a Shared cost: team 10.000000"}, nil,
+			[]string{"a Shared cost: team 10.000000"},
+			nil,
 		},
 		"another that is created later": {
 			func(f fixture, _ sharedCost) { f.SharedCost(sharedCost{Name: "new", Spec: edited, At: after}) }, []string{"a Shared cost: team 10.000000"}, nil,
@@ -181,7 +183,8 @@ func TestAMonthHasTheSharedCostOfItsEnd(t *testing.T) {
 			func(f fixture, _ sharedCost) {
 				f.SharedCost(sharedCost{Name: "new", Spec: edited + `, "from": "2027-01"`, At: after})
 			},
-			[]string{"a Shared cost: new 20.000000", "a Shared cost: team 10.000000"}, nil,
+			[]string{"a Shared cost: new 20.000000", "a Shared cost: team 10.000000"},
+			nil,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
