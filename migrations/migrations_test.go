@@ -28,6 +28,7 @@ var schemaSQL string
 func schema(t *testing.T, dsn string) []string {
 	t.Helper()
 	conn := connect(t, dsn)
+	defer func() { _ = conn.Close(t.Context()) }() // One connection per call would exhaust the server's.
 	rows, err := conn.Query(t.Context(), schemaSQL)
 	if err != nil {
 		t.Fatalf("cannot describe the schema: %v", err)

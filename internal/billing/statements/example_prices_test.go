@@ -134,9 +134,6 @@ func TestDraftsOfTheRunningMonth(t *testing.T) {
 	f.must(f.Store.Read(t.Context(), store.Scope{}, func(s *store.Snapshot) error {
 		drafts, err := statements.Drafts(t.Context(), s, statements.Filter{Month: bill.MonthNamed("2027-01"), Provisional: true}, at("2027-01-10T02"))
 		f.want(lines(statements.CloseResult{Statements: drafts}), "0 a/web 2027-01 subscription 5000000 EUR")
-		if len(drafts) > 0 && drafts[0].Issuer != "" {
-			t.Errorf("got the issuer %q before the first close", drafts[0].Issuer)
-		}
 		return err
 	}))
 }

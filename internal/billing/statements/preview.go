@@ -80,11 +80,6 @@ func Drafts(ctx context.Context, snap *store.Snapshot, f Filter, now time.Time) 
 	d.statements = slices.DeleteFunc(d.statements, func(s statement.Statement) bool {
 		return accountUID != "" && s.AccountUID != accountUID || !inScope(snap, &s)
 	})
-	if len(history) == 0 { // The first close names the issuer.
-		for i := range d.statements {
-			d.statements[i].Issuer = ""
-		}
-	}
 	if err := d.markExamples(ctx, cluster); err != nil {
 		return nil, err
 	}
