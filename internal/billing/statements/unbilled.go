@@ -76,7 +76,11 @@ func (d *draft) warnOfUnbilledCloud(items []unbilled.CloudItem) {
 			continue
 		}
 		sums[i.Currency] = sums[i.Currency].Add(decimal.FromBig(big.NewInt(int64(i.Cost)), -microDigits))
-		examples[i.Currency] = append(examples[i.Currency], fmt.Sprintf("%.63q in namespace %.63q (%s)", i.Service, i.Namespace, i.Reason))
+		where := fmt.Sprintf("in namespace %.63q", i.Namespace)
+		if i.Namespace == "" {
+			where = "without the namespace tag"
+		}
+		examples[i.Currency] = append(examples[i.Currency], fmt.Sprintf("%.63q %s (%s)", i.Service, where, i.Reason))
 	}
 	for _, currency := range slices.Sorted(maps.Keys(sums)) {
 		d.warnings = append(d.warnings, bill.Blocker{

@@ -57,7 +57,8 @@ func (o *options) listCloudSources(ctx context.Context, name string) (all []clou
 				o.warnf("an export of %s was not imported into source %s: %s; if it is right, import it with --force", m.Month, source.Name, m.Ignored)
 			}
 			if len(m.MissingRates) > 0 {
-				o.warnf("%s of source %s has no exchange rate for %s, so those rows cannot be billed", m.Month, source.Name, strings.Join(m.MissingRates, ", "))
+				o.warnf("%s of source %s has no exchange rate for %s, so those rows cannot be billed; "+
+					"add one with kubectl finops cloud-costs set-rates, or to the CostJob's exchangeRates", m.Month, source.Name, strings.Join(m.MissingRates, ", "))
 			}
 		}
 	}

@@ -66,7 +66,7 @@ func TestCloudCosts(t *testing.T) {
 		{jan, 3, "CloudBillMissing 2027-01 A Subscription or a SharedCost bills cloud costs, but no source"},
 		{load + "-f DIR/bad.csv --source aws", 1, `bad.csv: row 2 (line 3): BilledCost: "x" is not an amount`},
 		{"cloud-costs list", 0, "No sources."},
-		{load + "--source aws --namespace-tag tenant --exclude ServiceCategory=Compute", 0, "no exchange rate for USD"},
+		{load + "--source aws --namespace-tag tenant --exclude ServiceCategory=Compute", 0, "no exchange rate for USD, so those rows cannot be billed; add one with kubectl finops cloud-costs set-rates"},
 		{jan, 3, "CloudTagMissing aws"},
 		{load + "--source aws --namespace-tag namespace", 0, "2027-01 acme yes 1 999 USD 2027-01: imported."},
 		{load + "--source aws", 0, "2027-01: unchanged."},

@@ -67,7 +67,7 @@ func TestCloseWarnsAboutUnbilledCloudCosts(t *testing.T) {
 	warnings := func() string {
 		return runPlugin(t, db.DSN, "close", "--period", "2027-01", "--allow", "HoursMissing,ChargesNotFinal", "--dry-run").wantCode(t, 0).stderr
 	}
-	wantTexts(t, warnings(), `CloudCostsUnbilled (EUR): Cloud costs of 31 EUR are not billed: "Support" in namespace "" (NoNamespace), "S3" in namespace "gone"`)
+	wantTexts(t, warnings(), `CloudCostsUnbilled (EUR): Cloud costs of 31 EUR are not billed: "Support" without the namespace tag (NoNamespace), "S3" in namespace "gone"`)
 	db.SharedCost(billingtest.SharedCost{Name: "rest", Spec: `"cloudCosts": {}, "split": "Even"`})
 	wantEqual(t, false, strings.Contains(warnings(), "CloudCostsUnbilled"))
 }
