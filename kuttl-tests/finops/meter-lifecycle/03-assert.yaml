@@ -20,4 +20,4 @@ kind: Event
 metadata: {namespace: default}
 reason: MeterFailed
 type: Warning
-involvedObject: {kind: CustomMeter, name: negative}
+involvedObject: {kind: CustomMeter, name: not-a-selector}

@@ -1,4 +1,4 @@
-# The invalid meters fail the run, but the others are collected. Then Prometheus goes
+# The invalid query fails the run, but the others are collected. Then Prometheus goes
 # down, and a restart tries every meter again.
 apiVersion: kuttl.dev/v1beta1
 kind: TestStep

@@ -13,7 +13,7 @@ commands:
       # All Subscriptions are released, and the CRDs are recreated.
       [ -z "$(kubectl get subscriptions.finops.stakater.com,offerings.finops.stakater.com -A -o name)" ]
       [ -z "$(kubectl get crd -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}{end}')" ]
-      [ "$(kubectl get crd -o name | grep -c finops)" = 8 ]
+      [ "$(kubectl get crd -o name | grep -c finops)" = 9 ]
       # Earlier charges are unchanged, and new ones were added.
       "$PSQL" "$DSN" -Atc "SELECT subscription_uid, window_start, charge_source, amount_micros FROM subscription_charges WHERE finalized ORDER BY 1, 2, 3" > "$LOGS/after"
       [ -z "$(comm -23 "$LOGS/charges" "$LOGS/after")" ]
