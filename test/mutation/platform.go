@@ -15,8 +15,8 @@ func platformMutants() []mutant {
 		{
 			name: "a late charge moves the shares of a closed month",
 			file: "internal/billing/month/platform.go",
-			old:  "if l.closes.Closed(r.month) {",
-			new:  "if l.closes.Closed(r.month) && ctx.Err() != nil {",
+			old:  "case !l.closes.Closed(r.month):",
+			new:  "case ctx.Err() == nil:",
 			pkg:  pkg,
 			run:  "TestLateChargesAndReratingsMoveNoShare",
 		},
